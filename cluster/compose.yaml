@@ -16,7 +16,6 @@ x-node: &node
   entrypoint: [sh, /etc/tandem/regions/start.sh]
   volumes:
     - ./regions:/etc/tandem/regions:ro
-    - ./helm/files:/etc/tandem/helm/files:ro
     - data:/var/lib/tandem
   restart: unless-stopped
   # A minute longer than sip.drain_deadline, for calls that cannot move to another node.

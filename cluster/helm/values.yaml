@@ -21,7 +21,7 @@ gateways:
   # The average use of `resources.requests.cpu` above which pods are added.
   cpuPercent: 50
   # A Secret whose `token` is a gateway's join token. By default it is joinTokenSecret, if the release has no voters. Without
-  # either, each pod asks a pod with a volume for a token, at TCP port 7887.
+  # either, the pods use the join secret.
   joinTokenSecret: ""
   # Name a lower class than priorityClassName, or a pending gateway can take the host of a voter that restarts. By default it is
   # priorityClassName. If both are empty, the chart creates a class with the priority -1.
@@ -32,7 +32,7 @@ restore: false
 
 # The URL of the API of a cluster that these nodes join. If it is empty, they create a cluster. See README.md.
 join: ""
-# With `join`: a Secret whose `token` is a join token. Without it, the pods with a volume create tokens with existingSecret.
+# With `join`: a Secret whose `token` is a join token. Without it, voters need existingSecret, and other pods use the join secret.
 joinTokenSecret: ""
 # The same in all regions; by default the name of the release.
 clusterName: ""
@@ -97,9 +97,12 @@ extraVolumeMounts: []
 # The same as extraEnv, for existing releases.
 env: []
 
-# A Secret with api-key and api-secret, the operator's key. Unless joinTokenSecret is set, the chart creates one and keeps
-# it. Tools that render without a cluster, such as Argo CD, need this setting: they would get a new key each time.
+# A Secret with api-key and api-secret, the operator's key, which only the pods that vote can read. Unless `join` is set, the chart
+# creates one and keeps it. Tools that render without a cluster, such as Argo CD, need this setting: they would get a new key each time.
 existingSecret: ""
+# A Secret whose `secret` is the join secret, with which the pods without a vote join. By default the chart creates RELEASE-join
+# once. Tools that render without a cluster replace that at each sync, so name your own if other regions have a copy.
+existingJoinSecret: ""
 
 storage:
   size: 20Gi

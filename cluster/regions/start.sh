@@ -28,7 +28,7 @@ fi
 
 while :; do
     for url in http://127.0.0.1:7880 http://127.0.0.2:7880 http://127.0.0.3:7880; do
-        if [ "$url" != "http://$ip:7880" ] && sh "$here/../helm/files/join-token.sh" "$url" voter "$address" >"$region.token"; then
+        if [ "$url" != "http://$ip:7880" ] && sh "$here/join-token.sh" "$url" "$address" >"$region.token"; then
             exec "$tandem" serve --join "$url" --token-file "$region.token" --config "$config"
         fi
     done

@@ -1,6 +1,7 @@
 """Renders the chart, and runs its pods as the rendered manifests describe them."""
 
 import base64
+import contextlib
 import itertools
 import json
 import os
@@ -154,6 +155,18 @@ class Release:
         self.pods[pod].kill()
         del self._claims[pod]
 
+    @contextlib.contextmanager
+    def empty_pods(self, pods):
+        """Runs these pods with empty volumes for a while. They get their own volumes back afterwards."""
+        claims = {pod: self._claims.pop(pod) for pod in pods}
+        for pod in pods:
+            self.start(pod)
+            self.pods[pod].wait_for_log("waiting for a voter")
+        yield
+        for pod in pods:
+            self.pods[pod].kill()
+        self._claims |= claims
+
     def wait_for(self, probe):
         for pod in self.pods:
             self.wait_for_pod(pod, probe)
@@ -177,6 +190,9 @@ class Release:
         mounts = [Mount(self._hosts_file, "/etc/hosts")]
         for mount in container["volumeMounts"]:
             source = self._volume(template, pod, mount["name"])
+            if "subPathExpr" in mount:
+                source /= mount["subPathExpr"].replace("$(POD_NAME)", pod)
+                source.mkdir(exist_ok=True)
             mounts.append(Mount(source, mount["mountPath"], mount.get("readOnly", False)))
         env = self._env(container, {"metadata.name": pod, "status.podIP": self.hosts[pod]})
         started = Container(container["command"] + container.get("args", []), env, mounts, self.hosts[pod])
@@ -203,10 +219,11 @@ class Release:
         match next((volume for volume in template["spec"]["volumes"] if volume["name"] == name), None):
             case None:
                 return self.claim(pod)
-            case {"downwardAPI": {"items": items}}:
-                for item in items:
-                    annotation = item["fieldRef"]["fieldPath"].split("'")[1]
-                    (directory / item["path"]).write_text(template["metadata"]["annotations"][annotation])
+            case {"downwardAPI": _} as source:
+                self._project(template, source, directory)
+            case {"projected": {"sources": sources}}:
+                for source in sources:
+                    self._project(template, source, directory)
             case {"configMap": _}:
                 for file, text in self._find("ConfigMap")["data"].items():
                     (directory / file).write_text(text)
@@ -214,3 +231,14 @@ class Release:
                 write_secret(directory, self.secrets[secret], mode)
                 self._secret_volumes.append((secret, directory, mode))
         return directory
+
+    def _project(self, template, source, directory):
+        """Writes the files of one source of a volume."""
+        for item in (source.get("secret") or source["downwardAPI"])["items"]:
+            if "secret" in source:
+                text = self.secrets[source["secret"]["name"]][item["key"]]
+            else:
+                text = template["metadata"]["annotations"][item["fieldRef"]["fieldPath"].split("'")[1]]
+            path = directory / item["path"]
+            path.parent.mkdir(exist_ok=True)
+            path.write_text(text)

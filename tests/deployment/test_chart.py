@@ -2,6 +2,7 @@
 
 import json
 import re
+import secrets
 import ssl
 import subprocess
 import tomllib
@@ -105,6 +106,11 @@ def pod_template(values, kind="StatefulSet"):
     return of_kind(render("eu", values), kind)[0]["spec"]["template"]
 
 
+def readable_text(pod):
+    """All variables of a pod, and all files in its volumes of settings and Secrets, and in /tmp."""
+    return pod.exec("sh -c 'export; busybox find /etc/tandem /tmp -type f -exec cat {} +'")
+
+
 def settings(template):
     return tomllib.loads(template["metadata"]["annotations"]["files.tandem/node.toml"])
 
@@ -147,6 +153,16 @@ class Manifests(unittest.TestCase):
         for values in [with_key, with_token]:
             self.assertIn("privileged", json.dumps(pod_template(values)))
             self.assertNotIn("privileged", json.dumps(pod_template(values, "Deployment")))
+
+    def test_no_token_server(self):
+        text = json.dumps(render("eu", {"replicas": 4, "gateways": {"max": 2}}) + render("us", JOINING))
+        self.assertNotRegex(text, r"httpd|\b7887\b")
+
+    def test_release_without_voters_gets_only_the_name_of_the_key(self):
+        values = JOINING | {"joinTokenSecret": "", "existingSecret": "eu", "existingJoinSecret": "eu-join"}
+        template = pod_template(values)
+        self.assertNotRegex(json.dumps(template["spec"]), '"key": "api-secret"')
+        self.assertEqual(settings(template)["api"], {"keys": {}, "voter_keys": ["$LIVEKIT_API_KEY"]})
 
     def test_only_scaled_gateways_leave_on_stop(self):
         values = {"gateways": {"max": 2}}
@@ -207,8 +223,9 @@ class Manifests(unittest.TestCase):
             "voters is 5": JOINING | {"voters": 5},
             'join is "eu"': JOINING | {"join": "eu"},
             "join is empty": JOINING | {"join": ""},
-            "joinTokenSecret is empty": JOINING | {"joinTokenSecret": ""},
-            "gateways.joinTokenSecret is empty": JOINING | {"voters": 1},
+            "joinTokenSecret is empty": JOINING | {"joinTokenSecret": "", "voters": 1, "existingJoinSecret": "eu-join"},
+            "existingJoinSecret is empty: with join": JOINING | {"joinTokenSecret": ""},
+            "cannot read existingSecret": JOINING | {"joinTokenSecret": "", "existingSecret": "eu"},
             "restore is true": {"restore": True},
             "replicas is 0": {"replicas": 0},
             "gateways.min is 3": {"gateways": {"min": 3, "max": 2}},
@@ -251,9 +268,8 @@ class Pods(unittest.TestCase):
         first = eu.pods["eu-0"]
         expected = {f"eu-{number}.eu.example.com:7883": True for number in range(3)}
         until("the new names", lambda: addresses(first) == expected)
-        token = first.exec("tandem cluster token create --uses 100000 --ttl 365d")
         joining = JOINING | {"join": "http://eu-0.eu.example.com:7880", "publicIp": {"source": "aws"}}
-        us = self.install("us", joining, {"join": {"token": token}})
+        us = self.install("us", joining | {"joinTokenSecret": "", "existingJoinSecret": "eu-join"}, {"eu-join": eu.secrets["eu-join"]})
         scaled = us.add_gateway()
         us.wait_for("readinessProbe")
 
@@ -267,16 +283,34 @@ class Pods(unittest.TestCase):
         key = json.loads(first.exec("tandem key create --role editor -o json"))
         us.pods[scaled].exec(f"tandem rule create --direct lobby --pin 1234 --numbers +1700 --api-key {key['key']['id']} --api-secret {key['secret']}")
 
+    def test_second_region_with_a_voters_token(self):
+        eu = self.install("eu", {"replicas": 1, "voters": 1, "nodeDomain": "first.example.com"})
+        eu.wait_for("readinessProbe")
+        token = eu.pods["eu-0"].exec("tandem cluster token create --role voter").strip()
+        values = JOINING | {"join": "http://eu-0.first.example.com:7880", "nodeDomain": "second.example.com", "replicas": 2, "voters": 1}
+
+        # The pod without a vote joins with the secret of its own region, which the leader does not know.
+        us = self.install("us", values, {"join": {"token": token}})
+
+        us.wait_for("readinessProbe")
+        self.assertEqual(len(eu.pods["eu-0"].members()), 3)
+        self.assertIn(token, readable_text(us.pods["us-0"]))
+        self.assertNotIn(token, readable_text(us.pods["us-1"]))
+
     def test_gateways_come_and_go(self):
-        values = {"replicas": 2, "voters": 1, "gateways": {"max": 5}, "config": {"cluster": {"remove_gateways_after": "5s"}}}
+        config = {"cluster": {"remove_gateways_after": "5s"}, "api": {"keys": {"second": secrets.token_hex()}}}
+        values = {"replicas": 2, "voters": 1, "gateways": {"max": 5}, "config": config}
         release = self.install("one", values)
         former = release.add_gateway()
         release.wait_for("readinessProbe")
         voter = release.pods["one-0"]
 
-        self.assertFalse(release.pods[former].succeeds(["tandem", "key", "list"]))
-        self.assertEqual(http_status(f"http://{release.hosts['one-0']}:7887/cgi-bin/token"), "401")
+        for key_secret in [release.secrets["one"]["api-secret"], config["api"]["keys"]["second"]]:
+            readers = [name for name, pod in release.pods.items() if key_secret in readable_text(pod)]
+            self.assertEqual(readers, ["one-0"])
 
+        release.update_secret("one-join", {"secret": secrets.token_hex()})
+        until("the new secret", lambda: voter.log().count("accepts these join secrets") == 2)
         release.pods[former].kill()
         successor = release.add_gateway(release.hosts[former])
         release.wait_for_pod(successor)
@@ -286,11 +320,12 @@ class Pods(unittest.TestCase):
         release.pods["one-1"].kill()
         until("the removal of the gateways", lambda: len(voter.members()) == 1)
 
-        # This gateway has kept its volume, but not its token.
+        # This gateway has kept its volume, and returns with the new secret.
         release.start("one-1")
         voter.exec("tandem rule create --direct lobby")
         release.wait_for_pod("one-1")
-        until("the rule", lambda: "lobby" in release.pods["one-1"].exec("tandem rule list"))
+        # The Service leads to this pod too, so it must accept the operator's key.
+        until("the rule", lambda: "lobby" in voter.exec(f"tandem rule list --url http://{release.hosts['one-1']}:7880"))
 
     def test_gateway_with_a_given_token(self):
         release = self.install("one", {"replicas": 1, "voters": 1, "gateways": {"max": 1, "joinTokenSecret": "join"}})
@@ -313,8 +348,13 @@ class Pods(unittest.TestCase):
             pod.kill()
         release.lose_volume("eu-0")
 
-        release.start("eu-0")
-        release.pods["eu-0"].wait_for_log("no cluster is founded before eu-1")
+        # Empty pods that do not know the join secret answer in the place of the others.
+        genuine = release.secrets["eu-join"]
+        release.secrets["eu-join"] = {"secret": secrets.token_hex()}
+        with release.empty_pods(["eu-1", "eu-2"]):
+            release.secrets["eu-join"] = genuine
+            release.start("eu-0")
+            until("three rounds of questions", lambda: release.pods["eu-0"].log().count("no cluster is founded before eu-1") >= 3)
         release.start("eu-1")
         release.start("eu-2")
 
@@ -337,7 +377,7 @@ class Pods(unittest.TestCase):
         values = SECURE | {"replicas": 2, "voters": 1, "extraEnv": [{"name": "SSL_CERT_FILE", "value": "/etc/tandem/tls/tls.crt"}]}
         release = self.install("one", values, {"public": certificate_secret()})
         release.wait_for("readinessProbe")
-        self.assertEqual(len(release.pods["one-1"].members()), 2)
+        self.assertEqual(len(release.pods["one-0"].members()), 2)
         release.pods["one-1"].exec("tandem config check --managed /tmp/one-1.toml")
 
         renewed = certificate_secret()

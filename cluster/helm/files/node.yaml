@@ -4,6 +4,10 @@ cluster:
   listen: "{{ .Values.bind }}:7883"
   advertised: "$NODE_HOST:7883"
   advertised_http: "$NODE_HOST:7880"
+  join_secret_file: /etc/tandem/join-secret/secret
+  {{- if include "tandem.secret" . }}
+  voter_secret_file: /tmp/voter-secret
+  {{- end }}
 http: {listen: "{{ .Values.bind }}:7880", tls: {{ .Values.tls.https }}}
 grpc: {listen: "{{ .Values.bind }}:7882"}
 {{- if or .Values.ingress.enabled .Values.tls.https }}

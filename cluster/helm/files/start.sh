@@ -7,10 +7,10 @@ FILES=/etc/tandem/config
 PEERS=/etc/tandem/peers
 DATA=/var/lib/tandem/data
 CONFIG=/tmp/$POD_NAME.toml
-GIVEN_TOKEN=/etc/tandem/join/token
-OWN_TOKEN=/tmp/join-token
-GATEWAY_PASSWORD=/etc/tandem/gateways/password
-TOKEN_PORT=7887
+# This folder is empty in a pod without a vote.
+VOTER_FILES=/etc/tandem/voter
+JOIN_SECRET=/etc/tandem/join-secret/secret
+VOTER_SECRET=/tmp/voter-secret
 TIMEOUT_SECONDS=5
 MAX_DNS_WAIT_SECONDS=60
 
@@ -26,7 +26,23 @@ configure() {
             $0 = substr($0, RSTART + RLENGTH)
         }
         print
-    }' "$FILES/$1" >"$CONFIG"
+    }' "$1" >"$CONFIG"
+}
+
+# A change of a Secret empties VOTER_FILES until the container restarts, so the files that are needed later are copied.
+configure_voter() (
+    [ ! -f "$VOTER_FILES/token" ] || cat "$VOTER_FILES/token" >/tmp/join-token
+    if [ -f "$VOTER_FILES/api-secret" ]; then
+        export LIVEKIT_API_SECRET="$(cat "$VOTER_FILES/api-secret")"
+        echo "$LIVEKIT_API_SECRET" >"$LIVEKIT_API_SECRET_FILE"
+        # The holder of the operator's key can add voters anyway, and all regions with this key derive the same secret.
+        printf 'voter %s' "$LIVEKIT_API_SECRET" | sha256sum | tr -d ' -' >"$VOTER_SECRET"
+    fi
+    configure "$VOTER_FILES/node.toml"
+)
+
+serve() {
+    exec tandem serve --config "$CONFIG" "$@"
 }
 
 # Ends the latest background process, and waits until its port is free.
@@ -34,46 +50,44 @@ stop_listener() {
     { kill $! && wait $!; } 2>/dev/null || true
 }
 
-# Prints the first of these URLs at which a member runs.
-find_member() {
-    for url in "$@"; do
-        if timeout "$TIMEOUT_SECONDS" tandem cluster status --url "$url" >/dev/null 2>/tmp/last-error; then
-            echo "$url"
+# Prints the address at which this node can join. The answer of a pod needs no proof, because the node verifies the cluster.
+find_entry() {
+    for pod in $(cat "$PEERS/voters"); do
+        if timeout "$TIMEOUT_SECONDS" nc "$pod" 7880 </dev/null >/dev/null 2>&1; then
+            echo "$pod:7883"
             return
         fi
-        echo "$url: $(cat /tmp/last-error)" >&2
     done
-    return 1
+    # The voters of another region may not know the join secret of this one.
+    [ "$role" = voter ] || ! grep -q . "$PEERS/voters" || return 1
+    echo "$JOIN_URL" | grep .
 }
 
-# Only the first pod founds a cluster, and only if each other pod says that it is empty too. A pod that is silent may have
+# Only the first pod founds a cluster, and only if each other pod proves that it is empty too. A pod that is silent may have
 # the log of a cluster, while this one has lost its volume.
 may_found() {
     [ "$ordinal" = 0 ] && [ -z "$JOIN_URL" ] || return 1
     for pod in $(sed 1d "$PEERS/pods"); do
-        if [ "$(timeout "$TIMEOUT_SECONDS" nc "$pod" 7883 </dev/null 2>/dev/null)" != empty ]; then
-            echo "no cluster is founded before $pod says that it has none" >&2
+        challenge=$(od -An -N16 -tx1 /dev/urandom | tr -d ' ')
+        expected=$(echo "$challenge" | sh "$FILES/empty-proof.sh" "${pod%%.*}") || return 1
+        if [ "$(echo "$challenge" | timeout "$TIMEOUT_SECONDS" nc "$pod" 7883 2>/dev/null)" != "$expected" ]; then
+            echo "no cluster is founded before $pod proves that it has none" >&2
             return 1
         fi
     done
 }
 
-# Waits until this empty pod can found or join a cluster. Sets `member` to a URL if it joins.
+# Waits until this empty pod can found or join a cluster. Sets `entry` to an address if it joins.
 await_cluster() {
-    nc -ll -p 7883 -e sh -c 'echo empty' &
-    while :; do
-        if member=$(find_member $JOIN_URL $(cat "$PEERS/urls")); then
-            sh "$FILES/join-token.sh" "$member" "$role" "$NODE_HOST:7883" >"$OWN_TOKEN" && break
-        elif may_found; then
-            break
-        fi
-        sleep 1
-    done
+    echo "waiting for a voter, at the TCP ports 7880 and 7883"
+    [ -z "$ordinal" ] || exec nc -ll -p 7883 -e sh "$FILES/empty-proof.sh" "$POD_NAME" &
+    until entry=$(find_entry) || may_found; do sleep 1; done
     stop_listener
 }
 
 # After a move to another host, caches keep the pod's former address. If the node were ready before the others can reach it,
 # Kubernetes would stop the next voter too early. The wait is bounded, because a host behind NAT may never reach itself.
+# A forged answer could only shorten it.
 await_own_name() {
     nc -ll -p 7883 -e sh -c 'echo "$POD_NAME"' &
     echo "waiting until $NODE_HOST leads to this host"
@@ -82,52 +96,10 @@ await_own_name() {
     stop_listener
 }
 
-# Gets a token if the cluster at these URLs does not list this node: it is a gateway that stayed away for too long, or the cluster
-# was restored from a backup. The node starts without a token if no member answers, because it can route calls from its own log.
-prepare_return() {
-    member=$(find_member "$@") || return 0
-    if ! tandem cluster status --url "$member" -o yaml | tr -d '"' | grep -qxF "  - address: $NODE_HOST:7883"; then
-        sh "$FILES/join-token.sh" "$member" "$role" >"$OWN_TOKEN" || true
-    fi
-}
-
 await_restore() {
     echo 'waiting for `tandem restore`, and then for /tmp/vault.key'
     until [ -d "$DATA/log" ] && [ -s /tmp/vault.key ]; do sleep 1; done
     cat /tmp/vault.key >"$DATA/vault.key"
-}
-
-serve_gateway_tokens() {
-    mkdir -p /tmp/www/cgi-bin
-    cat "$FILES/gateway-token.sh" >/tmp/www/cgi-bin/token
-    chmod 700 /tmp/www/cgi-bin/token
-    while password=$(grep . "$GATEWAY_PASSWORD"); do
-        echo "/:gateway:$password" >/tmp/httpd.conf
-        busybox httpd -f -p "$POD_IP:$TOKEN_PORT" -h /tmp/www -c /tmp/httpd.conf &
-        # Tools that render the chart without a cluster change the password each time.
-        while [ "$(cat "$GATEWAY_PASSWORD")" = "$password" ]; do sleep 10; done
-        stop_listener
-    done
-}
-
-# Runs a pod of the Deployment, which has no API key. It joins at the first pod of the StatefulSet that answers.
-run_gateway() {
-    while :; do
-        for pod in $(cat "$PEERS/pods"); do
-            if [ -f "$GIVEN_TOKEN" ]; then
-                token=$GIVEN_TOKEN
-                timeout "$TIMEOUT_SECONDS" nc "$pod" 7880 </dev/null >/dev/null || continue
-            else
-                token=$OWN_TOKEN
-                timeout "$TIMEOUT_SECONDS" wget -q -Y off -O "$token" \
-                    "http://gateway:$(cat "$GATEWAY_PASSWORD")@$pod:$TOKEN_PORT/cgi-bin/token" || continue
-            fi
-            exec tandem serve --config "$CONFIG" --join "$pod:7883" --token-file "$token"
-        done
-        [ ! -f "$DATA/member.toml" ] || exec tandem serve --config "$CONFIG"
-        echo "waiting for a pod with a volume to admit this gateway, at the TCP ports 7880, 7883 and $TOKEN_PORT" >&2
-        sleep 1
-    done
 }
 
 # Only the pods of the StatefulSet have a number, and a name that other nodes can resolve.
@@ -149,31 +121,36 @@ if [ $# -gt 0 ]; then
     echo "the public address is $PUBLIC_IP"
 fi
 
-configure node.toml
-if [ -n "$ordinal" ]; then
-    [ ! -f "$DATA/member.toml" ] || await_own_name
-    [ ! -f "$GATEWAY_PASSWORD" ] || serve_gateway_tokens &
+if [ "$role" = voter ]; then
+    configure_voter
+    credential="--join-secret-file $VOTER_SECRET"
+else
+    configure "$FILES/node.toml"
+    credential="--join-secret-file $JOIN_SECRET"
 fi
-if [ -f "$GIVEN_TOKEN" ] && [ -n "$JOIN_URL" ]; then
-    exec tandem serve --config "$CONFIG" --join "$JOIN_URL" --token-file "$GIVEN_TOKEN"
-fi
-[ -n "$ordinal" ] || run_gateway
+[ -z "$ordinal" ] || [ ! -f "$DATA/member.toml" ] || await_own_name
 
-member=
+for token in /etc/tandem/join/token /tmp/join-token; do
+    [ -f "$token" ] || continue
+    credential="--token-file $token"
+    [ -z "$JOIN_URL" ] || serve --join "$JOIN_URL" $credential
+done
+
+# A member needs an entry only if its cluster no longer lists it: it is a gateway that stayed away for too long, or the cluster
+# was restored from a backup. It starts without one too, because it can route calls from its own log.
+entry=
 if [ ! -f "$DATA/member.toml" ]; then
     if [ "$ordinal" = 0 ] && [ -f "$PEERS/restore" ]; then
         await_restore
     fi
     # A node that joins has this file before its log. So a log without it is from a backup, or from a founding that was cut short.
     [ -d "$DATA/log" ] || await_cluster
-    [ -n "$member" ] || exec tandem serve --config "$CONFIG" --init --cluster-name "$CLUSTER_NAME"
+    [ -n "$entry" ] || serve --init --cluster-name "$CLUSTER_NAME"
 elif [ "$role" = gateway ]; then
-    prepare_return $JOIN_URL $(cat "$PEERS/urls")
+    entry=$(find_entry) || true
 elif [ "$ordinal" != 0 ]; then
     # A backup is restored at the first pod. Asking the others too would only delay a voter's start.
-    prepare_return "$(sed 1q "$PEERS/urls")"
+    entry=$(sed 's/$/:7883/;q' "$PEERS/pods")
 fi
-[ -n "$member" ] || exec tandem serve --config "$CONFIG"
-# --join ignores SSL_CERT_FILE, so HTTPS with a private CA would fail. At the port between nodes, the token verifies the peer.
-[ "$member" = "$JOIN_URL" ] || member=$(echo "$member" | sed 's|^https://\(.*\):7880$|\1:7883|')
-exec tandem serve --config "$CONFIG" --join "$member" --token-file "$OWN_TOKEN"
+[ -n "$entry" ] || serve
+serve --join "$entry" $credential

@@ -10,9 +10,28 @@
 {{ .Values.clusterName | default .Release.Name }}
 {{- end }}
 
-{{/* The node's configuration as YAML. */}}
+{{/* The configuration of a voter as YAML. */}}
 {{- define "tandem.config" -}}
 {{ mergeOverwrite (tpl (.Files.Get "files/node.yaml") . | fromYaml) .Values.config | toYaml }}
+{{- end }}
+
+{{/*
+The configuration of a pod with a volume and no vote. It has only the names of the voters' keys, and asks a voter about them.
+In a release without voters, the keys in `config` can only be meant for these pods, so they stay.
+*/}}
+{{- define "tandem.nonVoterConfig" -}}
+{{- $config := include "tandem.config" . | fromYaml }}
+{{- $api := $config.api | default dict }}
+{{- range $section, $names := dict "keys" "voter_keys" "videosdk_keys" "videosdk_voter_keys" }}
+  {{- range $name, $_ := get $api $section | default dict }}
+    {{- if or (include "tandem.voters" $) (eq $name "$LIVEKIT_API_KEY") }}
+      {{- $_ := set $api $names (append (get $api $names | default list) $name) }}
+      {{- $_ := unset (get $api $section) $name }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $_ := set $config "cluster" (omit $config.cluster "join_secret_file" "voter_secret_file") }}
+{{- toYaml $config }}
 {{- end }}
 
 {{/* The configuration of `gateways`. It lacks the keys of the voters' file, which are admins, and the settings that name them. */}}
@@ -24,6 +43,7 @@
   {{- $_ := unset $config.webhooks "api_key" }}
 {{- end }}
 {{- $_ := set $config "api" (omit ($config.api | default dict) "keys" "videosdk_keys" "key_limits") }}
+{{- $_ := set $config "cluster" (omit $config.cluster "join_secret_file" "voter_secret_file") }}
 {{- $_ := set $config.cluster "leave_on_stop" (dig "cluster" "leave_on_stop" true $config) }}
 {{- toYaml $config }}
 {{- end }}
@@ -32,25 +52,26 @@
 {{ include "tandem.config" . | fromYaml | dig "metrics" "listen" ":7880" | splitList ":" | last }}
 {{- end }}
 
-{{/* The name of the Secret with the API key. It is empty for a release that has only a join token. */}}
+{{/* The number of pods that vote. It is empty if there are none. */}}
+{{- define "tandem.voters" -}}
+{{ min .Values.voters .Values.replicas | default "" }}
+{{- end }}
+
+{{/* The name of the Secret with the API key. It is empty for a release that joins without one. */}}
 {{- define "tandem.secret" -}}
-{{ .Values.existingSecret | default (ternary .Release.Name "" (empty .Values.joinTokenSecret)) }}
+{{ .Values.existingSecret | default (ternary .Release.Name "" (empty .Values.join)) }}
 {{- end }}
 
 {{/* The name of the Secret with a join token for `gateways`, if there is one. The token of a release with voters is a voter's. */}}
 {{- define "tandem.gatewayTokenSecret" -}}
-{{- $hasVoters := and (int .Values.voters) (int .Values.replicas) -}}
-{{ .Values.gateways.joinTokenSecret | default (ternary .Values.joinTokenSecret "" (not $hasVoters)) }}
+{{ .Values.gateways.joinTokenSecret | default (ternary .Values.joinTokenSecret "" (empty (include "tandem.voters" .))) }}
 {{- end }}
 
-{{/*
-The name of the Secret with the password for which `gateways` get join tokens, if they need one. It exists before there are
-gateways, so that adding them restarts no voter, except with existingSecret, whose users may not want random values.
-*/}}
-{{- define "tandem.gatewayPasswordSecret" -}}
-{{- $canIssue := and (include "tandem.secret" .) (int .Values.replicas) }}
-{{- if and $canIssue (not (include "tandem.gatewayTokenSecret" .)) (or .Values.gateways.max (not .Values.existingSecret)) -}}
-{{ .Release.Name }}-gateways
+{{/* The name of the Secret with the join secret. It is empty if the release has no voters, and all its pods have tokens. */}}
+{{- define "tandem.joinSecret" -}}
+{{- $haveTokens := or .Values.joinTokenSecret (and .Values.gateways.joinTokenSecret (not (int .Values.replicas))) }}
+{{- if or (include "tandem.voters" .) (not $haveTokens) -}}
+{{ .Values.existingJoinSecret | default (printf "%s-join" .Release.Name) }}
 {{- end }}
 {{- end }}
 

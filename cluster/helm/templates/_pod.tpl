@@ -1,9 +1,12 @@
 {{/* The pod of a node. Beside the chart's context it takes `labels`, and `hasClaim`, which is true in the StatefulSet. */}}
 {{- define "tandem.pod" -}}
 {{- $secret := ternary (include "tandem.secret" .) "" .hasClaim -}}
+{{- $hasVoters := and .hasClaim (include "tandem.voters" .) -}}
 {{- $tokenSecret := ternary .Values.joinTokenSecret (include "tandem.gatewayTokenSecret" .) .hasClaim -}}
-{{- $passwordSecret := include "tandem.gatewayPasswordSecret" . -}}
-{{- $config := include (ternary "tandem.config" "tandem.gatewayConfig" .hasClaim) . | fromYaml -}}
+{{- $joinSecret := and (or $hasVoters (not $tokenSecret)) (include "tandem.joinSecret" .) -}}
+{{- /* A voter's token is hidden only if a pod has no vote, because the hidden files do not follow a change of their Secret. */ -}}
+{{- $hidesToken := and $tokenSecret $hasVoters (gt (int .Values.replicas) (int .Values.voters)) -}}
+{{- $config := include (ternary "tandem.nonVoterConfig" "tandem.gatewayConfig" .hasClaim) . | fromYaml -}}
 {{- $files := (.Files.Glob "files/*.sh").AsConfig | fromYaml -}}
 {{- $_ := set $files "node.toml" (include "tandem.tomlFile" $config | trim) -}}
 {{- $_ := set $files "domain" (.Values.nodeDomain | default (include "tandem.domain" .)) -}}
@@ -15,6 +18,9 @@ metadata:
     # The files of the volume `config`. A ConfigMap would also change under the pods that an upgrade has not reached.
     {{- range $name, $text := $files }}
     {{- dict (print "files.tandem/" $name) (trim $text) | toYaml | nindent 4 }}
+    {{- end }}
+    {{- if $hasVoters }}
+    {{- dict "files.tandem/voter.toml" (include "tandem.config" . | fromYaml | include "tandem.tomlFile" | trim) | toYaml | nindent 4 }}
     {{- end }}
     {{- mergeOverwrite $scrape .Values.podAnnotations | toYaml | nindent 4 }}
 spec:
@@ -59,7 +65,8 @@ spec:
       env:
         {{- if $secret }}
         - {name: LIVEKIT_API_KEY, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: api-key}}}
-        - {name: LIVEKIT_API_SECRET, valueFrom: {secretKeyRef: {name: {{ $secret }}, key: api-secret}}}
+        # start.sh writes this file, in the pods that vote.
+        - {name: LIVEKIT_API_SECRET_FILE, value: /tmp/api-secret}
         {{- end }}
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
@@ -100,10 +107,14 @@ spec:
         - {name: tmp, mountPath: /tmp}
         - {name: config, mountPath: /etc/tandem/config, readOnly: true}
         - {name: peers, mountPath: /etc/tandem/peers, readOnly: true}
-        {{- if $passwordSecret }}
-        - {name: gateway-password, mountPath: /etc/tandem/gateways, readOnly: true}
+        {{- if $hasVoters }}
+        # All pods of a StatefulSet have one template. Each mounts only the folder with its own name, which is empty unless it votes.
+        - {name: voters, mountPath: /etc/tandem/voter, subPathExpr: $(POD_NAME), readOnly: true}
         {{- end }}
-        {{- if $tokenSecret }}
+        {{- if $joinSecret }}
+        - {name: join-secret, mountPath: /etc/tandem/join-secret, readOnly: true}
+        {{- end }}
+        {{- if and $tokenSecret (not $hidesToken) }}
         - {name: join, mountPath: /etc/tandem/join, readOnly: true}
         {{- end }}
         {{- if .Values.tls.secretName }}
@@ -125,12 +136,27 @@ spec:
           - {path: {{ $name }}, fieldRef: {fieldPath: "metadata.annotations['files.tandem/{{ $name }}']"}}
           {{- end }}
     - {name: peers, configMap: {name: {{ .Release.Name }}-peers}}
-    {{- with $passwordSecret }}
-    # Optional, because an upgrade may remove the Secret before it replaces this pod.
-    - {name: gateway-password, secret: {secretName: {{ . }}, defaultMode: 0440, optional: true}}
+    {{- if $hasVoters }}
+    - name: voters
+      projected:
+        defaultMode: 0440
+        sources:
+          {{- range until (int .Values.voters) }}
+          {{- $pod := printf "%s-%d" $.Release.Name . }}
+          - downwardAPI: {items: [{path: {{ $pod }}/node.toml, fieldRef: {fieldPath: "metadata.annotations['files.tandem/voter.toml']"}}]}
+          {{- if $secret }}
+          - secret: {name: {{ $secret }}, items: [{key: api-secret, path: {{ $pod }}/api-secret}]}
+          {{- end }}
+          {{- if $hidesToken }}
+          - secret: {name: {{ $tokenSecret }}, items: [{key: token, path: {{ $pod }}/token}]}
+          {{- end }}
+          {{- end }}
     {{- end }}
-    {{- with $tokenSecret }}
-    - {name: join, secret: {secretName: {{ . }}, defaultMode: 0440, items: [{key: token, path: token}]}}
+    {{- with $joinSecret }}
+    - {name: join-secret, secret: {secretName: {{ . }}, defaultMode: 0440, items: [{key: secret, path: secret}]}}
+    {{- end }}
+    {{- if and $tokenSecret (not $hidesToken) }}
+    - {name: join, secret: {secretName: {{ $tokenSecret }}, defaultMode: 0440, items: [{key: token, path: token}]}}
     {{- end }}
     {{- with .Values.tls.secretName }}
     - {name: public-certificate, secret: {secretName: {{ quote . }}, defaultMode: 0440}}

@@ -4,7 +4,11 @@
     {{- fail (printf "join is %q: set it to the URL of the cluster's API, such as https://sip.example.com" .Values.join) }}
   {{- end }}
   {{- if not (or .Values.joinTokenSecret .Values.existingSecret) }}
-    {{- fail "joinTokenSecret is empty: with join, name a Secret whose `token` is from `tandem cluster token create`, or set existingSecret" }}
+    {{- if include "tandem.voters" . }}
+      {{- fail "joinTokenSecret is empty: with join and voters, name a Secret whose `token` is from `tandem cluster token create --role voter`, or set existingSecret" }}
+    {{- else if not .Values.existingJoinSecret }}
+      {{- fail "existingJoinSecret is empty: with join, name a copy of the first region's Secret RELEASE-join, or set joinTokenSecret" }}
+    {{- end }}
   {{- end }}
   {{- if and (int .Values.replicas) (not .Values.nodeDomain) }}
     {{- fail "nodeDomain is empty: with join, set it to a domain in which the other regions find these pods, or set replicas to 0" }}
@@ -23,9 +27,6 @@
 {{- with .Values.gateways }}
   {{- if and .max (or (lt (int .min) 1) (gt (int .min) (int .max))) }}
     {{- fail (printf "gateways.min is %v: set it to 1 to gateways.max, which is %v" .min .max) }}
-  {{- end }}
-  {{- if and .max (not (include "tandem.gatewayTokenSecret" $)) (not (include "tandem.gatewayPasswordSecret" $)) }}
-    {{- fail "gateways.joinTokenSecret is empty: no pod of this release can create tokens, so name a Secret whose `token` is from `tandem cluster token create --role gateway`" }}
   {{- end }}
 {{- end }}
 
