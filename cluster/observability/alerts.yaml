@@ -3,7 +3,7 @@
 # A counter with labels appears with its first event, which `increase` does not see. Rules for rare events therefore
 # also select new series, with `unless`.
 groups:
-  # These cover all health checks of the nodes, also those of later releases. docs/health-checks.md lists them.
+  # These cover all health checks of the nodes, also those of later releases. docs/reference/health-checks.md lists them.
   - name: tandem-health
     rules:
       # The range keeps the alert through a restart of the node that has reported the problem.
@@ -12,7 +12,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The health check {{ $labels.check }} fails in {{ $labels.job }}.
-          description: "`tandem status` names the cause and the remedy. See docs/health-checks.md#{{ $labels.check }}."
+          description: "`tandem status` names the cause and the remedy. See docs/reference/health-checks.md#{{ $labels.check }}."
       # An upgrade raises warnings too, but only for a moment. The range bridges the gaps of a problem that comes and goes.
       - alert: TandemHealthWarning
         expr: max by (job, check) (max_over_time(tandem_health_check{severity="warning"}[1m])) > 0
@@ -20,7 +20,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The health check {{ $labels.check }} warns in {{ $labels.job }}.
-          description: "`tandem status` names the cause and the remedy. See docs/health-checks.md#{{ $labels.check }}."
+          description: "`tandem status` names the cause and the remedy. See docs/reference/health-checks.md#{{ $labels.check }}."
       # Unlike TandemNodeDown, this also fires if service discovery has dropped the node's target.
       - alert: TandemMemberAway
         expr: max by (job) (tandem_health_check{check="member-away"}) > 0
@@ -68,7 +68,7 @@ groups:
           description: >-
             Calls continue, and changes are refused. `tandem cluster status` names the nodes. Compare them with
             `tandem history`, then run `tandem cluster repair --keep ID`. See "Repair journals that differ" in
-            docs/replicated-log.md.
+            docs/operations/replicated-log.md.
       # Only the leader's count is used, because a node that is cut off still counts the former voters.
       - alert: TandemVoterMissing
         expr: max by (job) (tandem_voters and tandem_is_leader == 1) % 2 == 0
@@ -78,7 +78,7 @@ groups:
           summary: Cluster {{ $labels.job }} has an even number of voters.
           description: >-
             A voter with a new disk returns as a learner. Find it with `tandem cluster status`, then run
-            `tandem cluster promote ID`. See "Replace a disk" in docs/replicated-log.md.
+            `tandem cluster promote ID`. See "Replace a disk" in docs/operations/replicated-log.md.
       # A certificate of seven days is renewed when three and a half are left.
       - alert: TandemCertificateExpiring
         expr: tandem_certificate_expiry_timestamp_seconds - time() < 2 * 86400
@@ -88,7 +88,7 @@ groups:
           summary: The certificate of {{ $labels.instance }} expires in less than two days.
           description: >-
             Calls continue. `tandem cluster status` at that node names the cause: it reaches no voter, or its clock is
-            wrong. A file of [cluster.tls] does not renew itself. See docs/certificates.md.
+            wrong. A file of [cluster.tls] does not renew itself. See docs/operations/certificates.md.
       # ACME renews a certificate of 45 days when 15 are left.
       - alert: TandemPublicCertificateExpiring
         expr: tandem_tls_certificate_expiry_timestamp_seconds - time() < 10 * 86400
@@ -98,7 +98,7 @@ groups:
           summary: The certificate of {{ $labels.instance }} for HTTPS and SIP expires in less than ten days.
           description: >-
             Clients and carriers refuse it afterwards. `tandem status` at that node names the file to replace, or why
-            ACME fails. See docs/public.md.
+            ACME fails. See docs/setup/public.md.
       - alert: TandemLogStopped
         expr: tandem_log_stopped == 1
         labels: {severity: critical}
@@ -106,7 +106,7 @@ groups:
           summary: The disk of {{ $labels.instance }} is full or has failed.
           description: >-
             Free space, and changes resume. After another error, replace the disk and restart the node. A voter then
-            needs `tandem cluster promote ID`. See "Replace a disk" in docs/replicated-log.md.
+            needs `tandem cluster promote ID`. See "Replace a disk" in docs/operations/replicated-log.md.
       - alert: TandemNodeCutOff
         expr: tandem_staleness_seconds > 5
         for: 1m
@@ -137,7 +137,7 @@ groups:
           summary: Changes in {{ $labels.job }} take longer than 500 ms.
           description: >-
             Check the disks of the voters, and their round trips in `tandem cluster status`. See "Run voters in several
-            regions" in docs/replicated-log.md.
+            regions" in docs/operations/replicated-log.md.
   - name: tandem-calls
     rules:
       - alert: TandemCallsUnmatched
@@ -285,7 +285,7 @@ groups:
           summary: Calls or requests keep causing panics at {{ $labels.instance }}.
           description: >-
             Each panic ends one call or request, and the others continue. `tandem call list --reason internal` lists the
-            calls. See "If a node has a panic" in docs/upgrades.md.
+            calls. See "If a node has a panic" in docs/operations/upgrades.md.
   - name: tandem-integrations
     rules:
       - alert: TandemCallersWaitForAgents

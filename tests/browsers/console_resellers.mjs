@@ -1,4 +1,4 @@
-// Follows docs/resellers.md in the console of an empty node. Exits with 0 if three customers on one carrier each take and
+// Follows docs/hosting/resellers.md in the console of an empty node. Exits with 0 if three customers on one carrier each take and
 // place a call, and the operator finds every call without naming its project. TANDEM names the command line.
 import assert from "node:assert/strict";
 import {execFile} from "node:child_process";

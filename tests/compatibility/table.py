@@ -1,4 +1,4 @@
-"""Reads fields.toml. As a program, prints docs/compatibility.md."""
+"""Reads fields.toml. As a program, prints docs/reference/compatibility.md."""
 import tomllib
 from dataclasses import dataclass
 from pathlib import Path

@@ -27,8 +27,8 @@ class Current(unittest.TestCase):
         self.assertFalse(found, "\n" + "\n".join(found))
 
     def test_page_is_current(self):
-        is_current = (ROOT / "docs/compatibility.md").read_text() == table.markdown(table.read())
-        self.assertTrue(is_current, "docs/compatibility.md is outdated: run `tests/compatibility/run --write`")
+        is_current = (ROOT / "docs/reference/compatibility.md").read_text() == table.markdown(table.read())
+        self.assertTrue(is_current, "docs/reference/compatibility.md is outdated: run `tests/compatibility/run --write`")
 
 
 class Changes(unittest.TestCase):

@@ -88,7 +88,7 @@ def nats_gets_every_call():
 
 
 def documented_billing_program():
-    source = re.search(r"```python\n(.*?)```", (ROOT / "docs/call-feed.md").read_text(), re.DOTALL)[1]
+    source = re.search(r"```python\n(.*?)```", (ROOT / "docs/applications/call-feed.md").read_text(), re.DOTALL)[1]
     with work_folder() as folder, Node(folder) as node:
         environment = os.environ | {"LIVEKIT_URL": node.url, "TOKEN": node.run("token", "create", "--sip-read").strip()}
 

@@ -1,4 +1,4 @@
-"""An agent that continues the trace of its job as docs/opentelemetry.md describes. Its spans are those of livekit-agents."""
+"""An agent that continues the trace of its job as docs/operations/opentelemetry.md describes. Its spans are those of livekit-agents."""
 from livekit import agents
 from livekit.agents.telemetry import set_tracer_provider
 from opentelemetry import context, propagate

@@ -178,7 +178,7 @@ mod tests {
     fn pages_and_removed_crates_select_no_package() {
         let paths = [
             "crates/calls/dispatch/NOTES.md",
-            "docs/cli.md",
+            "docs/setup/cli.md",
             "crates/removed/src/lib.rs",
         ];
 

@@ -201,7 +201,7 @@ fn affected_steps(changes: &Changes) -> Vec<Step> {
         .collect();
     for (pages, step) in [
         (WALKTHROUGH_PAGES, suite("tutorials")),
-        (&["docs/compatibility.md"], suite("compatibility")),
+        (&["docs/reference/compatibility.md"], suite("compatibility")),
         (
             &["docs/providers/", "examples/"],
             step("peers").with_arguments(&["documented_", "examples::"]),

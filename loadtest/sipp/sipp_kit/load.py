@@ -187,7 +187,7 @@ class Load:
         fault = "fails" if step.aborted else "has no audio"
         lines = [f"a single call {fault}", *step.explanation()]
         if step.rejections:
-            lines.append(f"The calls come from {self._options.local_ip}. docs/reasons.md explains each reason code.")
+            lines.append(f"The calls come from {self._options.local_ip}. docs/reference/reasons.md explains each reason code.")
         else:
             lines.append(f"Check each SIP address, and that the cluster sees and reaches this machine as {self._options.local_ip}.")
         raise KitError("\n  ".join([*lines, f"SIPp's files are in {self._folder('trial')}"]))

@@ -1,4 +1,4 @@
-//! Checks the table of attack classes in `docs/attack-classes.md`, and the tables of hostile parties and projects in `SECURITY.md`.
+//! Checks the table of attack classes in `docs/explanations/attack-classes.md`, and the tables of hostile parties and projects in `SECURITY.md`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -28,7 +28,7 @@ fn test_names() -> BTreeSet<String> {
 #[test]
 fn every_attack_class_names_existing_tests() {
     let (page, names) = (
-        fs::read_to_string(root().join("docs/attack-classes.md")).expect("text"),
+        fs::read_to_string(root().join("docs/explanations/attack-classes.md")).expect("text"),
         test_names(),
     );
     let mut wrong = Vec::new();

@@ -43,7 +43,7 @@ impl Dialect for Twilio {
             return error;
         }
         // Not 404 with 20404, which tells a bot that its call has ended.
-        let text = "this request is not served: docs/twilio.md lists those for Calls, Recordings (as WAV), IncomingPhoneNumbers, Accounts and Usage";
+        let text = "this request is not served: docs/applications/twilio.md lists those for Calls, Recordings (as WAV), IncomingPhoneNumbers, Accounts and Usage";
         ApiError::new(Code::BadRoute, text)
     }
 

@@ -209,7 +209,9 @@ fn instructions(form: &mut Form) -> Result<Option<Instructions>, ApiError> {
     for part in &document.skipped {
         // Without it the document would end, and hang up on a caller who was promised a transfer.
         if part.is_essential() {
-            let text = format!("Twiml: {part} is not supported: docs/twilio.md lists the verbs");
+            let text = format!(
+                "Twiml: {part} is not supported: docs/applications/twilio.md lists the verbs"
+            );
             return Err(TwilioCode::InvalidTwiml.with_text(text));
         }
         form.warn(&part.to_string());

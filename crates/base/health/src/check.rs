@@ -1,4 +1,4 @@
-//! All health checks. `docs/health-checks.md` is generated from this table.
+//! All health checks. `docs/reference/health-checks.md` is generated from this table.
 
 use std::time::Duration;
 
@@ -172,7 +172,7 @@ mod tests {
     const INTRODUCTION: &str = "# Health checks\n\n\
         <!-- Generated from crates/base/health/src/check.rs by its tests. -->\n\n\
         `tandem status`, the console, the method `GetHealth` and the metric `tandem_health_check` all report these checks.\n\
-        [The monitoring guide](../cluster/observability/README.md) shows how to be told of them.\n\n\
+        [The monitoring guide](../../cluster/observability/README.md) shows how to be told of them.\n\n\
         | Check | Severity | Line of `tandem status` | Clears |\n|---|---|---|---|\n";
 
     fn clears(lifetime: Lifetime) -> String {
@@ -189,7 +189,7 @@ mod tests {
         }
     }
 
-    /// Writes `docs/health-checks.md` again if it is outdated, and then fails once.
+    /// Writes `docs/reference/health-checks.md` again if it is outdated, and then fails once.
     #[test]
     fn reference_is_current() {
         let mut page = INTRODUCTION.to_owned();
@@ -213,11 +213,13 @@ mod tests {
         }
         let path = concat!(
             env!("CARGO_MANIFEST_DIR"),
-            "/../../../docs/health-checks.md"
+            "/../../../docs/reference/health-checks.md"
         );
         if std::fs::read_to_string(path).unwrap_or_default() != page {
             std::fs::write(path, page).expect("docs is writable");
-            panic!("docs/health-checks.md was outdated and has been generated again: commit it");
+            panic!(
+                "docs/reference/health-checks.md was outdated and has been generated again: commit it"
+            );
         }
     }
 

@@ -276,7 +276,7 @@ reasons! {
     /// The TwiML of the call has redirected too often in a row.
     TwimlLoop = "twiml-loop", Application, "The TwiML of the call has redirected too often in a row.", "Remove the loop of Redirect verbs. The call's trace has each request.";
     /// The TwiML of the call has a verb or an attribute that is not supported, or has a wrong value.
-    TwimlVerbSkipped = "twiml-verb-skipped", Application, "The TwiML of the call has a verb or an attribute that is not supported, or has a wrong value.", "Remove or correct it. docs/twilio.md lists the verbs and their attributes.";
+    TwimlVerbSkipped = "twiml-verb-skipped", Application, "The TwiML of the call has a verb or an attribute that is not supported, or has a wrong value.", "Remove or correct it. docs/applications/twilio.md lists the verbs and their attributes.";
     /// The TwiML of the call has rejected it.
     TwimlRejected = "twiml-rejected", Nobody, "The TwiML of the call has rejected it.", "Nothing, if the application has meant it.";
     /// The target of a Dial verb did not answer, or could not be called.
@@ -413,13 +413,13 @@ impl fmt::Display for ReasonCode {
 mod tests {
     use super::*;
 
-    /// Writes `docs/reasons.md` again if it is outdated, and then fails once.
+    /// Writes `docs/reference/reasons.md` again if it is outdated, and then fails once.
     #[test]
     fn reference_is_current() {
         let mut page = "# Reason codes\n\n\
             Each rejected or ended call has one of these codes, in the SIP `Reason` header, API errors, call records and\n\
-            metrics. [`tandem explain --call ID`](explain.md) adds the values of one call. *Blame* says\n\
-            [whose failure it is](failures.md).\n\n\
+            metrics. [`tandem explain --call ID`](../calls/explain.md) adds the values of one call. *Blame* says\n\
+            [whose failure it is](../calls/failures.md).\n\n\
             <!-- Generated from crates/base/model/src/reason.rs by its tests. -->\n\n\
             | Code | Blame | Cause | Fix |\n|---|---|---|---|\n"
             .to_owned();
@@ -433,10 +433,15 @@ mod tests {
                 reason.remedy()
             );
         }
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reasons.md");
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../../docs/reference/reasons.md"
+        );
         if std::fs::read_to_string(path).unwrap_or_default() != page {
             std::fs::write(path, page).expect("docs is writable");
-            panic!("docs/reasons.md was outdated and has been generated again: commit it");
+            panic!(
+                "docs/reference/reasons.md was outdated and has been generated again: commit it"
+            );
         }
     }
 

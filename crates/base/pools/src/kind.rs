@@ -106,7 +106,10 @@ mod tests {
     /// Writes the table, and fails if that has changed it.
     #[test]
     fn documented_pool_reference_is_current() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/api-limits.md");
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../../docs/security/api-limits.md"
+        );
         let page = std::fs::read_to_string(path).unwrap();
         let table = &page[page.find("| Pool |").unwrap()..];
         let table = &table[..=table.find("\n\n").unwrap()];

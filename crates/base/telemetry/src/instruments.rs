@@ -602,7 +602,7 @@ pub fn script_fault(reason: &'static str) {
     counter!(SCRIPT_ERRORS, "reason" => reason).increment(1);
 }
 
-/// Counts an ended SIPREC session. `docs/siprec.md` lists the outcomes.
+/// Counts an ended SIPREC session. `docs/applications/siprec.md` lists the outcomes.
 pub fn siprec_session(outcome: &'static str) {
     counter!(SIPREC_SESSIONS, "outcome" => outcome).increment(1);
 }

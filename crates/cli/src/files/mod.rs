@@ -1,4 +1,4 @@
-//! The files that `apply` reads and `export` writes. `docs/apply.md` describes their format.
+//! The files that `apply` reads and `export` writes. `docs/calls/apply.md` describes their format.
 //!
 //! A file has one list for each kind of *object*, such as inbound trunks. A [`Section`] has the names of one kind, in
 //! files and in the API's [`admin::Object`]. In place of a secret, a file has a *reference* such as `${env:NAME}`.

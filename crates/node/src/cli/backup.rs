@@ -219,7 +219,7 @@ fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
     }
     if left_out > 0 {
         remarks.push(format!(
-            "{left_out} recordings are bound to other regions than {:?}, and were left out: see docs/recordings.md",
+            "{left_out} recordings are bound to other regions than {:?}, and were left out: see docs/applications/recordings.md",
             config.node.region
         ));
     }

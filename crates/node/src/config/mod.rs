@@ -1,7 +1,7 @@
 //! The configuration of a node: one strict file, in which all mistakes are reported together.
 //!
 //! [`Config`] and the structs in [`sections`] declare every key. Their derived JSON schema guides the reader, and is
-//! the source of `docs/configuration.md`. This module opens no socket and no directory.
+//! the source of `docs/reference/configuration.md`. This module opens no socket and no directory.
 
 mod check;
 mod commented;

@@ -1,4 +1,4 @@
-//! Generates `docs/configuration.md` and the JSON schema for editors.
+//! Generates `docs/reference/configuration.md` and the JSON schema for editors.
 
 use std::fs;
 use std::path::Path;
@@ -26,7 +26,7 @@ tandem config show node.toml     # prints the file with every key, its meaning a
 tandem serve --config node.toml
 ```
 
-To get completion and checks in an editor with Taplo or Even Better TOML, copy [configuration.schema.json](configuration.schema.json)
+To get completion and checks in an editor with Taplo or Even Better TOML, copy [configuration.schema.json](../configuration.schema.json)
 beside the file, and begin the file with the line `#:schema ./configuration.schema.json`.
 
 A duration is a string of whole numbers with the units `ms`, `s`, `m`, `h` and `d`, such as `"500ms"` or `"1h30m"`. A network is
@@ -43,7 +43,7 @@ fn reference_is_current() {
     let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
     let mut outdated = Vec::new();
     for (name, text) in [
-        ("configuration.md", page),
+        ("reference/configuration.md", page),
         ("configuration.schema.json", schema),
     ] {
         if fs::read_to_string(docs.join(name)).unwrap_or_default() != text {

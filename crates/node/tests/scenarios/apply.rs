@@ -61,7 +61,7 @@ fn ringing_timeout_status_in_files() {
 #[test]
 fn documented_files_apply_and_export() {
     let user = User::new();
-    let mut blocks = include_str!("../../../../docs/apply.md").split("```");
+    let mut blocks = include_str!("../../../../docs/calls/apply.md").split("```");
     write(
         &user,
         "in/all.yaml",

@@ -447,7 +447,7 @@ async fn roles_hold_for_forwarded_requests() {
 /// Each method that the guide's table names must have the columns of its row here.
 #[test]
 fn guide_agrees_with_the_matrix() {
-    let guide = include_str!("../../../../../docs/roles.md");
+    let guide = include_str!("../../../../../docs/security/roles.md");
     let mut checked = 0;
     for line in guide.lines().filter(|line| line.contains('✓')) {
         let cells: Vec<&str> = line.split('|').collect();

@@ -1,4 +1,4 @@
-//! The fields and methods that docs/compatibility.md lists as refused.
+//! The fields and methods that docs/reference/compatibility.md lists as refused.
 
 use http::Method;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! The table of all participant attributes that Tandem reads or writes.
 //!
 //! Each row declares a constant with the attribute's name, and a [`Definition`]. The checks of a [`Place`], the reference
-//! in `docs/attributes.md`, shell completion and the console's suggestions all read the rows. Other code names an
+//! in `docs/reference/attributes.md`, shell completion and the console's suggestions all read the rows. Other code names an
 //! attribute only by its constant; `tests/tests/tidy` checks that.
 
 mod check;

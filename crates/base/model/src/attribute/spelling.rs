@@ -17,7 +17,7 @@ pub(crate) fn unknown_name(name: &str) -> String {
     let siblings = alternatives(settings().filter(|row| row.name.split('.').nth(1) == group));
     if siblings.is_empty() {
         return format!(
-            "the name is unknown: choose one from docs/attributes.md, or name your own attribute without {TANDEM_PREFIX:?}"
+            "the name is unknown: choose one from docs/reference/attributes.md, or name your own attribute without {TANDEM_PREFIX:?}"
         );
     }
     format!("the name is unknown: write {siblings}")

@@ -112,13 +112,13 @@ fn policies_read_every_setting_and_choice() {
 fn reference_is_current() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
     let read = |path: &str| std::fs::read_to_string(root.join(path)).expect(path);
-    let page = with_tables(&read("docs/attributes.md"));
+    let page = with_tables(&read("docs/reference/attributes.md"));
     for row in ALL {
         assert_eq!(page.matches(&format!("\n| `{row}` |")).count(), 1, "{row}");
     }
     let mut outdated = Vec::new();
     for (path, text) in [
-        ("docs/attributes.md", page),
+        ("docs/reference/attributes.md", page),
         ("web/src/console/catalog/attributes.json", suggestions()),
     ] {
         if read(path) != text {

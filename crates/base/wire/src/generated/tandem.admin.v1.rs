@@ -1174,7 +1174,7 @@ pub struct GetHealthResponse {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HealthProblem {
-    /// The stable name of the check, such as "calls-lost". docs/health-checks.md lists them.
+    /// The stable name of the check, such as "calls-lost". docs/reference/health-checks.md lists them.
     #[prost(string, tag = "1")]
     pub check: ::prost::alloc::string::String,
     /// "warning" or "critical".

@@ -1,4 +1,4 @@
-//! Runs the protocol of failover in a simulated world with faults. See `docs/simulation.md`.
+//! Runs the protocol of failover in a simulated world with faults. See `docs/explanations/simulation.md`.
 //!
 //! `SIM_SEED` runs one seed, `SIM_SEEDS` sets their number, and `SIM_TRACE` prints the events.
 

@@ -1,4 +1,4 @@
-//! Keeps one peer from using up the gateway. `docs/security.md` describes the effect.
+//! Keeps one peer from using up the gateway. `docs/security/security.md` describes the effect.
 //!
 //! A source is *listed* if the operator has named its address, and *verified* once it has confirmed a call, sent a valid
 //! digest, or answered a request of ours. Both are *known*. All others are *strangers*, whose address may be forged.

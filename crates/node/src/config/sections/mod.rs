@@ -1,6 +1,6 @@
 //! One struct for each section of the file. A field is the only declaration of its key:
 //!
-//! - The doc comment is the text for operators, in `docs/configuration.md` and in editors.
+//! - The doc comment is the text for operators, in `docs/reference/configuration.md` and in editors.
 //! - The type and the attributes give syntax and range, for `config check` and the same two places.
 //! - The `Default` of the struct gives the default.
 //!

@@ -18,7 +18,9 @@ fn dial_over(line: &Line, mut trunk: Value, callee: &str) -> Message {
 #[test]
 fn documented_whatsapp_trunks() {
     let line = Line::new(&[]);
-    let [inbound, outbound] = json_blocks("whatsapp.md").try_into().expect("two trunks");
+    let [inbound, outbound] = json_blocks("calls/whatsapp.md")
+        .try_into()
+        .expect("two trunks");
     line.node.sip_api("CreateSIPInboundTrunk", &inbound);
     let invite = dial_over(&line, outbound, "+14155550123");
     assert_eq!(audio_line(&invite)[1..3], ["UDP/TLS/RTP/SAVPF", "111"]);
@@ -29,7 +31,7 @@ fn documented_whatsapp_trunks() {
 #[test]
 fn documented_openai_trunk() {
     let line = Line::new(&[]);
-    let trunk = json_blocks("openai.md").remove(0);
+    let trunk = json_blocks("calls/openai.md").remove(0);
     let invite = dial_over(&line, trunk, "proj_Ab12Cd34");
     assert!(invite.request_uri().starts_with(b"sip:proj_Ab12Cd34@"));
     assert_eq!(audio_line(&invite)[1], "RTP/SAVP");

@@ -60,7 +60,7 @@ fn commands_and_history() {
 #[test]
 fn documented_file_applies_and_exports() {
     let user = User::new();
-    let mut blocks = include_str!("../../../../../docs/accounts.md").split("```");
+    let mut blocks = include_str!("../../../../../docs/calls/accounts.md").split("```");
     let example = blocks.find_map(|block| block.strip_prefix("yaml"));
     fs::write(
         user.folder.path().join("in.yaml"),

@@ -1,4 +1,4 @@
-//! Nodes that join with a secret from the voters' files: docs/autoscaling.md.
+//! Nodes that join with a secret from the voters' files: docs/operations/autoscaling.md.
 
 use std::fs;
 

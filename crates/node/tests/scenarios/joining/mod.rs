@@ -1,4 +1,4 @@
-//! Nodes that join with a token or a secret: docs/joining.md and docs/autoscaling.md.
+//! Nodes that join with a token or a secret: docs/operations/joining.md and docs/operations/autoscaling.md.
 
 mod gateway_rights;
 mod hosts;

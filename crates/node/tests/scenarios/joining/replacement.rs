@@ -201,7 +201,7 @@ fn survivor_joins_the_restored_cluster_with_its_records() {
 
 #[test]
 fn documented_restore_has_three_voters_again() {
-    let guide = include_str!("../../../../../docs/backup.md");
+    let guide = include_str!("../../../../../docs/operations/backup.md");
     let (_, step) = guide
         .split_once("## Bring the other nodes back")
         .expect("the last step");

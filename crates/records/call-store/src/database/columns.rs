@@ -8,7 +8,7 @@ use crate::sql::Value;
 
 type Column = (&'static str, fn(&StoredCall) -> Value);
 
-/// docs/records.md describes each.
+/// docs/applications/records.md describes each.
 #[rustfmt::skip]
 pub(super) const COLUMNS: [Column; 33] = [
     ("started_ns", |call| call.record.times.started.into()),

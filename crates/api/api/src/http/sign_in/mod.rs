@@ -1,4 +1,4 @@
-//! The routes by which the console and the command line sign people in. They need no token; see `docs/sign-in.md`.
+//! The routes by which the console and the command line sign people in. They need no token; see `docs/security/sign-in.md`.
 
 mod budget;
 mod session_age;

@@ -63,7 +63,7 @@ impl Default for SipLimits {
     }
 }
 
-/// Limits for each IPv4 address and IPv6 /64. See `docs/security.md`.
+/// Limits for each IPv4 address and IPv6 /64. See `docs/security/security.md`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct PerSource {
