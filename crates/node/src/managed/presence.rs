@@ -279,7 +279,7 @@ impl Presence {
 fn explain_absence(error: JoinError) -> JoinError {
     match error {
         JoinError::Refused(cause) | JoinError::Untrusted(cause) => JoinError::Refused(format!(
-            "this node was removed because it stayed away, and returns only with a valid token in --token or \
+            "this node has left or was removed because it stayed away, and returns only with a valid token in --token or \
              --token-file, or with --join-secret-file; its data directory can stay: {cause}"
         )),
         JoinError::Unavailable(_) => error,

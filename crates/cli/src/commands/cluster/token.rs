@@ -114,6 +114,7 @@ fn revoke(id: &str, write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliErr
         .client()?
         .call(&methods::REVOKE_JOIN_TOKEN, &request)?;
     show(&write.common.output, token.json(), out, |_| {
-        format!("the join token {} is revoked\n", token.id)
+        let kind = if token.uses == 0 { "secret" } else { "token" };
+        format!("the join {kind} {} is revoked\n", token.id)
     })
 }

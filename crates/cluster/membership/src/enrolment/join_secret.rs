@@ -9,7 +9,7 @@ use std::str::FromStr;
 
 use hmac::{Hmac, Mac as _};
 use sha2::Sha256;
-use tandem_catalog::joining::{JoinRole, SecretSpec};
+use tandem_catalog::joining::SecretSpec;
 use tandem_model::JoinTokenId;
 use tandem_trust::ChannelBinding;
 
@@ -68,13 +68,10 @@ impl JoinSecret {
             .is_ok()
     }
 
-    /// The name of the secret in lists and in the history. It is the same at every voter, and does not reveal the secret.
-    pub(super) fn id(&self, role: JoinRole) -> JoinTokenId {
-        let digest = self
-            .mac("tandem-join-id:")
-            .chain_update(role.name())
-            .finalize()
-            .into_bytes();
+    /// The name of the secret in lists and in the history. It does not reveal the secret, and is the same in every file, so
+    /// a revocation holds for all roles.
+    pub(super) fn id(&self) -> JoinTokenId {
+        let digest = self.mac("tandem-join-id:").finalize().into_bytes();
         let first = digest.first_chunk().expect("SHA-256 has 32 bytes");
         SecretSpec::id_from(u128::from_be_bytes(*first))
     }

@@ -76,17 +76,26 @@ impl SecretFile {
         Ok(text)
     }
 
-    fn error(&self, cause: impl std::fmt::Display) -> SecretFileError {
+    pub(super) fn error(&self, cause: impl std::fmt::Display) -> SecretFileError {
         SecretFileError(format!("{} {}: {cause}", self.setting, self.path.display()))
     }
 }
 
 fn parse(text: &str) -> Result<Vec<SecretLine>, String> {
     (1_usize..)
-        .zip(text.lines().map(str::trim))
-        .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
+        .zip(text.lines().map(without_comment))
+        .filter(|(_, line)| !line.is_empty())
         .map(|(number, line)| parse_line(line).map_err(|cause| format!("line {number}: {cause}")))
         .collect()
+}
+
+/// A `#` within a secret begins no comment.
+fn without_comment(line: &str) -> &str {
+    let line = line.trim();
+    if line.starts_with('#') {
+        return "";
+    }
+    line.split_once(" #").map_or(line, |(text, _)| text)
 }
 
 fn parse_line(line: &str) -> Result<SecretLine, String> {
@@ -120,7 +129,10 @@ mod tests {
 
     #[test]
     fn secrets_with_regions_and_comments() {
-        let lines = parse(&format!("# old\r\n{SECRET}\r\n\n {SECRET}0\tus, ap\n")).expect("valid");
+        let lines = parse(&format!(
+            "# old\r\n{SECRET}\r\n\n {SECRET}0\tus, ap # new\n"
+        ))
+        .expect("valid");
         let regions: Vec<Vec<_>> = lines
             .iter()
             .map(|line| line.regions.iter().map(Region::as_str).collect())

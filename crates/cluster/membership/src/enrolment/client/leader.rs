@@ -113,7 +113,7 @@ impl LeaderClient {
         }
         // The operator may be giving the setting to one voter after the other.
         Err(JoinError::Unavailable(format!(
-            "{address} has no join secret: set cluster.join_secret_file on the voters, and give --join the address of one of them"
+            "{address} has no join secret: check cluster.join_secret_file and its file on the voters, and give --join the address of one of them"
         )))
     }
 

@@ -48,12 +48,11 @@ impl AcceptedSecrets {
     /// Reads the files with the secrets that admit gateways, and with those that admit voters. Blocks on the disk.
     ///
     /// # Errors
-    /// A file cannot be read, or has an invalid line.
+    /// A file cannot be read or has an invalid line, or a secret occurs twice.
     pub fn open(
         gateways: Option<SecretFile>,
         voters: Option<SecretFile>,
     ) -> Result<Self, SecretFileError> {
-        // In this order, so that a secret which is in both files makes no voter.
         let files: Vec<_> = [(JoinRole::Gateway, gateways), (JoinRole::Voter, voters)]
             .into_iter()
             .filter_map(|(role, file)| Some((role, file?)))
@@ -120,7 +119,7 @@ impl AcceptedSecrets {
             .find(|accepted| accepted.secret.verify(Prover::Client, binding, proof));
         let Some(proved) = proved else {
             lockout.record_failure(client.into(), USER, now);
-            tracing::debug!(%client, "a node has a wrong join secret");
+            tracing::warn!(%client, "a node has a wrong join secret");
             WRONG_PROOF.raise(format_args!(
                 "a node at {client} has tried to join with a wrong secret"
             ));
@@ -132,23 +131,38 @@ impl AcceptedSecrets {
 }
 
 fn read(files: &[(JoinRole, SecretFile)]) -> Result<Vec<AcceptedSecret>, SecretFileError> {
-    let mut secrets = Vec::new();
+    let mut secrets: Vec<AcceptedSecret> = Vec::new();
     for (role, file) in files {
-        secrets.extend(file.read()?.into_iter().map(|line| AcceptedSecret {
-            spec: SecretSpec {
-                id: line.secret.id(*role),
-                role: *role,
-                regions: line.regions,
-            },
-            secret: line.secret,
-        }));
+        for line in file.read()? {
+            let id = line.secret.id();
+            // A secret in both files would make voters of the gateways that hold it.
+            if secrets.iter().any(|known| known.spec.id == id) {
+                return Err(file.error(format_args!(
+                    "the secret {id} occurs twice: keep one line, and give voters and gateways different secrets"
+                )));
+            }
+            secrets.push(AcceptedSecret {
+                secret: line.secret,
+                spec: SecretSpec {
+                    id,
+                    role: *role,
+                    regions: line.regions,
+                },
+            });
+        }
     }
     Ok(secrets)
 }
 
 fn log(secrets: &[AcceptedSecret]) {
-    let ids: Vec<_> = secrets.iter().map(|accepted| &accepted.spec.id).collect();
-    tracing::info!(?ids, "this voter accepts these join secrets");
+    let ids = |role: JoinRole| -> Vec<_> {
+        secrets
+            .iter()
+            .filter(|accepted| accepted.spec.role == role)
+            .map(|accepted| &accepted.spec.id)
+            .collect()
+    };
+    tracing::info!(gateways = ?ids(JoinRole::Gateway), voters = ?ids(JoinRole::Voter), "this voter accepts these join secrets");
 }
 
 #[cfg(test)]
@@ -164,13 +178,13 @@ mod tests {
     const NEW: &str = "fedcba9876543210fedcba9876543210";
     const SESSION: ChannelBinding = ChannelBinding([1; 32]);
 
-    /// Accepts `OLD`, from a file that is named as that of both roles.
+    /// Accepts `OLD` from gateways.
     fn voter() -> (AcceptedSecrets, NamedTempFile) {
         let temporary = NamedTempFile::new().expect("a file");
         fs::write(&temporary, OLD).expect("written");
-        let file = Some(SecretFile::new("test", temporary.path()));
+        let file = SecretFile::new("test", temporary.path());
         (
-            AcceptedSecrets::open(file.clone(), file).expect("valid"),
+            AcceptedSecrets::open(Some(file), None).expect("valid"),
             temporary,
         )
     }
@@ -202,6 +216,16 @@ mod tests {
             attempt(&voter, 1, OLD, now + LOCKOUT.duration),
             Ok(JoinRole::Gateway)
         );
+    }
+
+    #[test]
+    fn secret_of_gateways_is_refused_for_voters() {
+        let (_, temporary) = voter();
+        let file = Some(SecretFile::new("test", temporary.path()));
+        let error = AcceptedSecrets::open(file.clone(), file)
+            .err()
+            .expect("refused");
+        assert!(error.to_string().contains("occurs twice"), "{error}");
     }
 
     #[test]
