@@ -46,6 +46,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "tests/agents/",
             "tests/kit/",
             "examples/pipecat/",
+            "scripts/",
         ],
     ),
     ("compatibility", &["tests/compatibility/", "proto/livekit/"]),
@@ -71,6 +72,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "tests/phones/",
             "tests/kit/",
             "examples/",
+            "scripts/",
             "web/",
             "docs/verify-webhook.mjs",
             "cluster/observability/",
@@ -108,6 +110,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "tests/kit/",
             "cluster/local",
             "examples/",
+            "scripts/",
         ],
     ),
 ];

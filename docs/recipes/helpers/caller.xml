@@ -27,7 +27,7 @@
   <recv response="200" rrs="true"><action>
     <ereg regexp=".*" search_in="hdr" header="To:" assign_to="to"/>
     <!-- Any bytes are valid G.711, so this file serves as the voice. -->
-    <exec rtp_stream="examples/sipp/caller.xml,-1,0"/>
+    <exec rtp_stream="docs/recipes/helpers/caller.xml,-1,0"/>
   </action></recv>
   <send><![CDATA[
     ACK [next_url] SIP/2.0

@@ -21,7 +21,7 @@
     m=audio [rtpstream_audio_port] RTP/AVP 0
   ]]></send>
   <!-- Any bytes are valid G.711, so this file serves as the voice. -->
-  <recv request="ACK"><action><exec rtp_stream="examples/sipp/callee.xml,-1,0"/></action></recv>
+  <recv request="ACK"><action><exec rtp_stream="docs/recipes/helpers/callee.xml,-1,0"/></action></recv>
   <recv request="BYE"/>
   <send><![CDATA[
     SIP/2.0 200 OK
