@@ -234,7 +234,7 @@ def prepare(needs_tools=True):
 
 def main():
     rows = {row.__name__: row for row in (signalling, forwarded, cluster, idle, threads, rate, media, memory, overload)}
-    parser = argparse.ArgumentParser(prog="loadtest/run --peers", description=__doc__)
+    parser = argparse.ArgumentParser(prog="loadtest/scripts/calls --peers", description=__doc__)
     parser.add_argument("rows", nargs="*", default=rows, help=f"any of {', '.join(rows)}; all by default")
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
     arguments = parser.parse_args()

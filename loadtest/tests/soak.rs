@@ -1,4 +1,4 @@
-//! Runs the short soak test, which takes two minutes. `loadtest/misbehaviour` runs for an hour.
+//! Runs the short soak test, which takes two minutes. `loadtest/scripts/misbehaviour` runs for an hour.
 
 use std::path::Path;
 use std::process::Command;

@@ -1,4 +1,4 @@
-"""Prints the medians and ratios of the results of loadtest/agents-run: agents_report.py FOLDER."""
+"""Prints the medians and ratios of the results of loadtest/scripts/agents: agents_report.py FOLDER."""
 
 import json
 import sys

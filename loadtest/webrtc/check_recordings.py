@@ -1,4 +1,4 @@
-"""Checks the recordings of loadtest/agents-run, and adds their figures to its result: check_recordings.py FOLDER SECONDS RESULT.
+"""Checks the recordings of loadtest/scripts/agents, and adds their figures to its result: check_recordings.py FOLDER SECONDS RESULT.
 
 A node that records nothing would look cheap. Callers and agents speak without pauses, so a silent frame is missing audio.
 """

@@ -179,12 +179,12 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "long soak",
-                "loadtest/soak",
+                "loadtest/scripts/soak",
                 "An hour of calls with audio on three nodes, at half of their limit; --help lists the options",
             ),
             Task::script(
                 "long misbehaviour",
-                "loadtest/misbehaviour",
+                "loadtest/scripts/misbehaviour",
                 "An hour of peers that hold, refuse, challenge and vanish; --short takes two minutes",
             ),
             Task::script(
@@ -389,22 +389,22 @@ const GROUPS: &[Group] = &[
         tasks: &[
             Task::script(
                 "bench readme",
-                "loadtest/readme",
+                "loadtest/scripts/readme",
                 "Measures the README's table of performance, and writes it; needs root or sudo",
             ),
             Task::script(
                 "bench calls",
-                "loadtest/run",
+                "loadtest/scripts/calls",
                 "Calls and packets beside SIPp; with --peers beside Kamailio and rtpengine",
             ),
             Task::script(
                 "bench agents",
-                "loadtest/agents-run",
+                "loadtest/scripts/agents",
                 "Cost, delay and limit of calls with agents, beside the binary in BEFORE",
             ),
             Task::script(
                 "bench history",
-                "loadtest/history-run",
+                "loadtest/scripts/history",
                 "Cost of small changes to large objects and of a restart, beside the binary in BEFORE",
             ),
             Task::script(
@@ -424,32 +424,32 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "bench cluster",
-                "loadtest/cluster-run",
+                "loadtest/scripts/cluster",
                 "Writes beside etcd",
             ),
             Task::script(
                 "bench flood",
-                "loadtest/flood-run",
+                "loadtest/scripts/flood",
                 "Calls during floods of requests and connections",
             ),
             Task::script(
                 "bench register",
-                "loadtest/register-run",
+                "loadtest/scripts/register",
                 "100,000 registered accounts beside Kamailio",
             ),
             Task::script(
                 "bench projects",
-                "loadtest/projects-run",
+                "loadtest/scripts/projects",
                 "The cost of a call beside 1,000 projects, and beside 9,000 prefixes",
             ),
             Task::script(
                 "bench recording",
-                "loadtest/recording-run",
+                "loadtest/scripts/recording",
                 "100 calls with and without recordings",
             ),
             Task::script(
                 "bench records",
-                "loadtest/records-run",
+                "loadtest/scripts/records",
                 "The cost of call records at 2,000 calls/s, and searches among ten million",
             ),
             Task::script(
@@ -459,7 +459,7 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "bench webrtc",
-                "loadtest/webrtc-run",
+                "loadtest/scripts/webrtc",
                 "Rooms beside LiveKit and str0m",
             ),
         ],
@@ -581,19 +581,18 @@ mod tests {
             .collect();
         assert!(listed.iter().all(|script| script.is_file()), "{listed:#?}");
 
-        let tests = shell::root().join("tests").read_dir().expect("a folder");
-        let folders = tests
-            .map(|entry| entry.expect("an entry").path())
-            .filter(|path| path.is_dir())
-            .chain([shell::root().join("loadtest")]);
-        for folder in folders {
-            for entry in folder.read_dir().expect("a folder") {
-                let path = entry.expect("an entry").path();
-                let mode = path.metadata().expect("a file").permissions().mode();
-                // `isolated` only wraps other scripts.
-                let is_step = path.ends_with("kit/isolated");
-                let is_script = path.is_file() && mode & 0o100 != 0 && !is_step;
-                assert!(!is_script || listed.contains(&path), "{path:?} is no task");
+        let files = shell::command("git ls-files -co --exclude-standard tests loadtest")
+            .output()
+            .expect("git starts");
+        assert!(files.status.success(), "{files:?}");
+        for file in String::from_utf8_lossy(&files.stdout).lines() {
+            let path = shell::root().join(file);
+            let is_script = path
+                .metadata()
+                .is_ok_and(|metadata| metadata.permissions().mode() & 0o100 != 0);
+            // The scripts of the kit only serve other scripts.
+            if is_script && !file.starts_with("tests/kit/") {
+                assert!(listed.contains(&path), "{file} is no task");
             }
         }
     }

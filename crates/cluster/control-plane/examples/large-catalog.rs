@@ -1,4 +1,4 @@
-//! Writes a backup with a large catalog, which `loadtest/cluster-run` restores: `large-catalog TRUNKS FILE`.
+//! Writes a backup with a large catalog, which `loadtest/scripts/cluster` restores: `large-catalog TRUNKS FILE`.
 //!
 //! Each trunk has ten called numbers and a rule for each: trunk 12 has +1000000120 to +1000000129. Each event is
 //! decided and recorded as in a running node.

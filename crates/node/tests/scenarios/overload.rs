@@ -1,4 +1,4 @@
-//! An overload ends when the load does. `loadtest/run --peers` measures how fast.
+//! An overload ends when the load does. `loadtest/scripts/calls --peers` measures how fast.
 
 use std::fs;
 use std::time::Duration;

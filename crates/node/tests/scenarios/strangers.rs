@@ -1,4 +1,4 @@
-//! Strangers at the SIP ports of a node with default settings. `loadtest/flood-run` measures real floods.
+//! Strangers at the SIP ports of a node with default settings. `loadtest/scripts/flood` measures real floods.
 
 use std::cell::Cell;
 use std::io::{ErrorKind, Read as _, Write as _};

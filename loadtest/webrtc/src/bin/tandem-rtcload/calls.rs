@@ -1,4 +1,4 @@
-//! The scenarios of `loadtest/agents-run`. They leave their calls open, because the script ends the server.
+//! The scenarios of `loadtest/scripts/agents`. They leave their calls open, because the script ends the server.
 
 use std::io::{BufRead as _, BufReader};
 use std::net::SocketAddr;
