@@ -1,4 +1,4 @@
-# tests/proto runs `buf lint` and `buf breaking` with these settings.
+# tests/compatibility/proto runs `buf lint` and `buf breaking` with these settings.
 version: v2
 modules:
   - path: proto
@@ -36,7 +36,7 @@ lint:
 breaking:
   # Code that clients have generated must still compile.
   use: [FILE]
-  # No client generates code from these. tests/proto checks only their encoding.
+  # No client generates code from these. tests/compatibility/proto checks only their encoding.
   ignore:
     - proto/tandem/events
     - proto/tandem/internal

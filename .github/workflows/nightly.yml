@@ -39,6 +39,6 @@ jobs:
       - run: docker build -f cluster/Dockerfile -t "$IMAGE" .
       # The default limits are too low for seven kubelets.
       - run: sudo sysctl fs.inotify.max_user_instances=1024 fs.inotify.max_user_watches=1048576
-      - run: kind create cluster --config tests/kubernetes/kind.yaml --wait 5m
+      - run: kind create cluster --config tests/deployment/kubernetes/kind.yaml --wait 5m
       - run: kind load docker-image "$IMAGE"
-      - run: tests/kubernetes/run
+      - run: tests/deployment/kubernetes/run

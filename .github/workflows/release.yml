@@ -40,7 +40,7 @@ jobs:
           sed -i "s|^  repository: tandem$|  repository: ghcr.io/${GITHUB_REPOSITORY,,}|" cluster/helm/values.yaml
       - run: cluster/packages/build
       - run: tests/setup packages
-      - run: tests/packages target/packages
+      - run: tests/deployment/packages target/packages
       - uses: actions/upload-artifact@v4
         with:
           name: packages-${{ runner.arch }}

@@ -28,7 +28,7 @@ pub(crate) fn restore_dependencies() {
     // Units of two builds may have the same name and yet not link with each other.
     let is_new = file_names(".fingerprint").all(|name| name.starts_with("tandem-xtask-"));
     if is_new {
-        shell::run(command("tests/cache restore dependencies latest").arg(FOLDER));
+        shell::run(command("tests/kit/cache restore dependencies latest").arg(FOLDER));
     }
 }
 
@@ -104,7 +104,7 @@ fn save_dependencies(hashes: &BTreeSet<String>) {
             .filter(|name| unit_hash(name).is_some_and(|hash| hashes.contains(hash)))
             .map(move |name| format!("{folder}/{name}"))
     });
-    let save = format!("tests/cache save dependencies {key:x} {FOLDER}");
+    let save = format!("tests/kit/cache save dependencies {key:x} {FOLDER}");
     shell::run(command(&save).args(paths));
 }
 

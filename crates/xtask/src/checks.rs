@@ -60,10 +60,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "tests/kit/",
         ],
     ),
-    (
-        "packages",
-        &["tests/packages", "tests/deployment/", "cluster/"],
-    ),
+    ("packages", &["tests/deployment/", "cluster/"]),
     (
         "peers",
         &[
@@ -83,7 +80,10 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
         &["tests/cluster/names", "tests/kit/", "crates/base/dns/"],
     ),
     ("phones", &["tests/phones/", "tests/kit/"]),
-    ("proto", &["tests/proto", "proto/", "buf.yaml"]),
+    (
+        "proto",
+        &["tests/compatibility/proto", "proto/", "buf.yaml"],
+    ),
     (
         "public",
         &[
@@ -238,11 +238,14 @@ pub(crate) fn nightly(_: &[&str]) -> bool {
             Step::new("plain cargo test", "cargo test --quiet"),
             Step::new("fuzzers", "tests/fuzz/run 60"),
             Step::new("API fuzzer", "tests/fuzz/api"),
-            Step::new("feed", "tests/feed/run"),
+            Step::new("feed", "tests/examples/nats/run"),
             Step::new("more seeds", "tests/cluster/simulation"),
             // Only a release build has jemalloc.
             Step::new("release build", "cluster/packages/build"),
-            Step::new("release packages", "tests/packages target/packages"),
+            Step::new(
+                "release packages",
+                "tests/deployment/packages target/packages",
+            ),
         ]);
         test_newest_sdks(&report);
     }

@@ -134,7 +134,7 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "test proto",
-                "tests/proto",
+                "tests/compatibility/proto",
                 "buf lint and buf breaking; --accept makes the present files the baseline",
             ),
             Task::script(
@@ -144,7 +144,7 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "test packages",
-                "tests/packages",
+                "tests/deployment/packages",
                 "Installs the packages, and runs nodes from them; needs root or sudo",
             ),
             Task::script(
@@ -169,12 +169,12 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "long dns",
-                "tests/dns/run",
+                "tests/examples/dns/run",
                 "Dead gateways leave a zone at Knot, and Kamailio stops calling them; needs knot and bind9-dnsutils",
             ),
             Task::script(
                 "long feed",
-                "tests/feed/run",
+                "tests/examples/nats/run",
                 "examples/nats copies the feed of calls into a NATS server while a node fails",
             ),
             Task::script(
@@ -329,7 +329,7 @@ const GROUPS: &[Group] = &[
             ),
             Task::script(
                 "long kubernetes",
-                "tests/kubernetes/run",
+                "tests/deployment/kubernetes/run",
                 "Drains, scales, upgrades and restores the chart during calls, in the cluster of kubectl",
             ),
             Task::script(

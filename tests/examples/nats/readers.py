@@ -13,7 +13,7 @@ from pathlib import Path
 import nats
 from nats.js.errors import NotFoundError
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
+sys.path.append(str(Path(__file__).resolve().parents[2]))
 from kit import ROOT
 from kit.api import ApiKey
 from kit.cluster import Cluster
@@ -108,7 +108,7 @@ def main():
     isolate()
     use_build("debug")
     tests = {test.__name__: test for test in (nats_gets_every_call, documented_billing_program)}
-    with Runner("tests/feed/run", tests) as runner:
+    with Runner("tests/examples/nats/run", tests) as runner:
         for name in runner.selected:
             runner.run(name, tests[name])
 
