@@ -5,7 +5,7 @@ use crate::{checks, shell};
 
 const GROUPS: &[Group] = &[
     Group {
-        heading: "Every day",
+        heading: "Start with these five",
         tasks: &[
             Task::script(
                 "setup",
@@ -27,30 +27,35 @@ const GROUPS: &[Group] = &[
                 checks::generate,
                 "Writes the generated code, references and web pages again",
             ),
+            Task::function(
+                "ci",
+                checks::ci,
+                "Everything that CI runs: set-up, lints, the Rust tests and all groups of tests in CI",
+            ),
+        ],
+    },
+    Group {
+        heading: "The book, packages and the nightly run",
+        tasks: &[
             Task::script(
                 "book",
                 "tests/book/build",
                 "Builds the documentation into target/book, and checks its links",
-            ),
-            Task::function(
-                "ci",
-                checks::ci,
-                "Everything that CI runs: set-up, lints, the Rust tests and all of the next group",
-            ),
-            Task::function(
-                "nightly",
-                checks::nightly,
-                "`ci`, then cargo doc, the fuzzers, more seeds, release packages and the newest SDKs",
             ),
             Task::script(
                 "package",
                 "cluster/packages/build",
                 "Builds the static binary, the .deb, the image and the chart",
             ),
+            Task::function(
+                "nightly",
+                checks::nightly,
+                "`ci`, then cargo doc, the fuzzers, more seeds, release packages and the newest SDKs",
+            ),
         ],
     },
     Group {
-        heading: "Tests with programs that others wrote",
+        heading: "Tests in CI: clients and peers that others wrote",
         tasks: &[
             Task::function(
                 "test peers",
@@ -67,6 +72,26 @@ const GROUPS: &[Group] = &[
                 "tests/sipp/run --short",
                 "Every scenario of the SIPp kit, with short calls",
             ),
+            Task::script(
+                "test agents",
+                "tests/agents/run",
+                "Calls with livekit-agents for Python and Node",
+            ),
+            Task::script(
+                "test bots",
+                "tests/bots/run",
+                "Media streams with Pipecat and OpenAI's Twilio transport",
+            ),
+            Task::script(
+                "test guests",
+                "tests/guests/run",
+                "The attacks of hostile guests, until each meets its limit",
+            ),
+        ],
+    },
+    Group {
+        heading: "Tests in CI: clusters and networks",
+        tasks: &[
             Task::script(
                 "test regions",
                 "tests/regions/run",
@@ -93,29 +118,19 @@ const GROUPS: &[Group] = &[
                 "Certificates by ACME, NAT, reverse proxies and `tandem doctor`; needs root or sudo",
             ),
             Task::script(
-                "test agents",
-                "tests/agents/run",
-                "Calls with livekit-agents for Python and Node",
+                "test names",
+                "tests/cluster/names",
+                "Nodes follow host names that come late, change or lead astray",
             ),
-            Task::script(
-                "test bots",
-                "tests/bots/run",
-                "Media streams with Pipecat and OpenAI's Twilio transport",
-            ),
-            Task::script(
-                "test guests",
-                "tests/guests/run",
-                "The attacks of hostile guests, until each meets its limit",
-            ),
+        ],
+    },
+    Group {
+        heading: "Tests in CI: documentation, compatibility and packages",
+        tasks: &[
             Task::script(
                 "test tutorials",
                 "tests/book/walkthrough",
                 "Runs the code blocks of the README, the tutorials and the recipes in order",
-            ),
-            Task::script(
-                "test names",
-                "tests/cluster/names",
-                "Nodes follow host names that come late, change or lead astray",
             ),
             Task::script(
                 "test book",
@@ -155,7 +170,7 @@ const GROUPS: &[Group] = &[
         ],
     },
     Group {
-        heading: "Long tests",
+        heading: "Long tests: calls, routing and records",
         tasks: &[
             Task::script(
                 "long phones",
@@ -168,9 +183,24 @@ const GROUPS: &[Group] = &[
                 "The SIPp kit with calls of 60 s, at `tandem dev` and `cluster/local`",
             ),
             Task::script(
-                "long dns",
-                "tests/examples/dns/run",
-                "Dead gateways leave a zone at Knot, and Kamailio stops calling them; needs knot and bind9-dnsutils",
+                "long routing",
+                "tests/routing/callback",
+                "500 calls a second with a routing callback that is slow, down or silent",
+            ),
+            Task::script(
+                "long explain",
+                "tests/routing/explain",
+                "100,000 random calls, compared with their dry runs",
+            ),
+            Task::script(
+                "long webhooks",
+                "tests/sdks/webhooks",
+                "Ten restarts under load, with the receivers of LiveKit's SDKs",
+            ),
+            Task::script(
+                "long records",
+                "tests/telemetry/records",
+                "100,000 calls on three nodes that restart, crash and are lost; `postgres` chooses that database",
             ),
             Task::script(
                 "long feed",
@@ -178,24 +208,44 @@ const GROUPS: &[Group] = &[
                 "examples/nats copies the feed of calls into a NATS server while a node fails",
             ),
             Task::script(
-                "long soak",
-                "loadtest/scripts/soak",
-                "An hour of calls with audio on three nodes, at half of their limit; --help lists the options",
+                "long collector",
+                "tests/telemetry/collector",
+                "Spans of a node and its applications reach the real OpenTelemetry Collector, which it builds with Go",
             ),
-            Task::script(
-                "long misbehaviour",
-                "loadtest/scripts/misbehaviour",
-                "An hour of peers that hold, refuse, challenge and vanish; --short takes two minutes",
-            ),
+        ],
+    },
+    Group {
+        heading: "Long tests: rooms, agents and audio",
+        tasks: &[
             Task::script(
                 "long rooms",
                 "tests/rooms/talk",
                 "A caller, browsers and programs talk for ten minutes, then lose their network",
             ),
             Task::script(
+                "long livekit",
+                "tests/rooms/livekit",
+                "Calls, agents and clients in the rooms of LiveKit's own server",
+            ),
+            Task::script(
+                "long firefox",
+                "tests/browsers/firefox",
+                "The page of `tandem dev` in Firefox: audio, video, data, and a phone that outlives its node",
+            ),
+            Task::script(
+                "long relay-loss",
+                "tests/rooms/relay-loss",
+                "WebRTC clients at three nodes, with 10 % loss between the nodes",
+            ),
+            Task::script(
                 "long agents",
                 "tests/agents/cut-sockets",
                 "Ten cuts of the workers' sockets during 20 calls, then a killed agent",
+            ),
+            Task::script(
+                "long first-word",
+                "tests/regions/first-word",
+                "The time to an agent's first word in three regions; needs root or sudo",
             ),
             Task::script(
                 "long conversation",
@@ -218,39 +268,34 @@ const GROUPS: &[Group] = &[
                 "Compares voice activity detectors on speech with noise; downloads 70 MB of recordings",
             ),
             Task::script(
-                "long guests",
-                "tests/guests/under-attack",
-                "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
-            ),
-            Task::script(
-                "long projects",
-                "tests/projects/under-attack",
-                "Two minutes of attacks by one project beside another, on a disk of 500 MB; needs two idle cores",
-            ),
-            Task::script(
                 "long codecs",
                 "tests/sdks/codecs",
                 "Firefox and Pipecat hear callers in each codec",
             ),
-            Task::script(
-                "long firefox",
-                "tests/browsers/firefox",
-                "The page of `tandem dev` in Firefox: audio, video, data, and a phone that outlives its node",
-            ),
-            Task::script(
-                "long webhooks",
-                "tests/sdks/webhooks",
-                "Ten restarts under load, with the receivers of LiveKit's SDKs",
-            ),
-            Task::script(
-                "long apply",
-                "tests/cluster/apply",
-                "10,000 objects on three nodes, with kill -9 of the leader",
-            ),
+        ],
+    },
+    Group {
+        heading: "Long tests: failover",
+        tasks: &[
             Task::script(
                 "long failover",
                 "tests/failover/run",
                 "The gaps in 100 calls when gateways die or pause",
+            ),
+            Task::script(
+                "long room-loss",
+                "tests/failover/room-loss",
+                "The gaps in the audio when the node of a room dies or pauses",
+            ),
+            Task::script(
+                "long lost-hosts",
+                "tests/regions/lost-hosts",
+                "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
+            ),
+            Task::script(
+                "long restarts",
+                "tests/regions/rolling-restart",
+                "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
             ),
             Task::script(
                 "long sbc",
@@ -263,9 +308,9 @@ const GROUPS: &[Group] = &[
                 "`test addresses`, and addresses that move late, never or to two hosts; needs root or sudo",
             ),
             Task::script(
-                "long lost-hosts",
-                "tests/regions/lost-hosts",
-                "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
+                "long dns",
+                "tests/examples/dns/run",
+                "Dead gateways leave a zone at Knot, and Kamailio stops calling them; needs knot and bind9-dnsutils",
             ),
             Task::script(
                 "long balancer",
@@ -282,15 +327,15 @@ const GROUPS: &[Group] = &[
                 "tests/regions/false-alarms",
                 "Ten minutes of busy callees, a scanner and upgrades, which must wake nobody; needs root or sudo",
             ),
+        ],
+    },
+    Group {
+        heading: "Long tests: the cluster and its upgrades",
+        tasks: &[
             Task::script(
-                "long records",
-                "tests/telemetry/records",
-                "100,000 calls on three nodes that restart, crash and are lost; `postgres` chooses that database",
-            ),
-            Task::script(
-                "long restarts",
-                "tests/regions/rolling-restart",
-                "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
+                "long upgrade",
+                "tests/cluster/upgrade",
+                "`test releases`, and a rolling upgrade from the latest release, or from the binary in OLD",
             ),
             Task::script(
                 "long lifecycle",
@@ -298,9 +343,19 @@ const GROUPS: &[Group] = &[
                 "Five rounds of new keys and CAs under calls, and of twenty gateways; needs root or sudo",
             ),
             Task::script(
-                "long first-word",
-                "tests/regions/first-word",
-                "The time to an agent's first word in three regions; needs root or sudo",
+                "long kubernetes",
+                "tests/deployment/kubernetes/run",
+                "Drains, scales, upgrades and restores the chart during calls, in the cluster of kubectl",
+            ),
+            Task::script(
+                "long simulation",
+                "tests/cluster/simulation",
+                "1,000 seeds of the simulation of the log; `faults` plants known faults",
+            ),
+            Task::script(
+                "long apply",
+                "tests/cluster/apply",
+                "10,000 objects on three nodes, with kill -9 of the leader",
             ),
             Task::script(
                 "long accounts",
@@ -308,14 +363,9 @@ const GROUPS: &[Group] = &[
                 "The time and memory that 100,000 accounts take",
             ),
             Task::script(
-                "long room-loss",
-                "tests/failover/room-loss",
-                "The gaps in the audio when the node of a room dies or pauses",
-            ),
-            Task::script(
-                "long relay-loss",
-                "tests/rooms/relay-loss",
-                "WebRTC clients at three nodes, with 10 % loss between the nodes",
+                "long history",
+                "tests/cluster/history",
+                "The time to the first row of the history, with a million envelopes",
             ),
             Task::script(
                 "long regions",
@@ -327,25 +377,20 @@ const GROUPS: &[Group] = &[
                 "tests/regions/idle",
                 "The traffic of idle gateways among 10 and 30 nodes; needs root or sudo",
             ),
+        ],
+    },
+    Group {
+        heading: "Long tests: load and hostile input",
+        tasks: &[
             Task::script(
-                "long kubernetes",
-                "tests/deployment/kubernetes/run",
-                "Drains, scales, upgrades and restores the chart during calls, in the cluster of kubectl",
+                "long soak",
+                "loadtest/scripts/soak",
+                "An hour of calls with audio on three nodes, at half of their limit; --help lists the options",
             ),
             Task::script(
-                "long upgrade",
-                "tests/cluster/upgrade",
-                "`test releases`, and a rolling upgrade from the latest release, or from the binary in OLD",
-            ),
-            Task::script(
-                "long collector",
-                "tests/telemetry/collector",
-                "Spans of a node and its applications reach the real OpenTelemetry Collector, which it builds with Go",
-            ),
-            Task::script(
-                "long history",
-                "tests/cluster/history",
-                "The time to the first row of the history, with a million envelopes",
+                "long misbehaviour",
+                "loadtest/scripts/misbehaviour",
+                "An hour of peers that hold, refuse, challenge and vanish; --short takes two minutes",
             ),
             Task::script(
                 "long limits",
@@ -353,24 +398,14 @@ const GROUPS: &[Group] = &[
                 "Idle connections to each port, and calls that race for a quota",
             ),
             Task::script(
-                "long livekit",
-                "tests/rooms/livekit",
-                "Calls, agents and clients in the rooms of LiveKit's own server",
+                "long guests",
+                "tests/guests/under-attack",
+                "A minute of attacks beside 20 ordinary rooms; needs two idle cores",
             ),
             Task::script(
-                "long simulation",
-                "tests/cluster/simulation",
-                "1,000 seeds of the simulation of the log; `faults` plants known faults",
-            ),
-            Task::script(
-                "long explain",
-                "tests/routing/explain",
-                "100,000 random calls, compared with their dry runs",
-            ),
-            Task::script(
-                "long routing",
-                "tests/routing/callback",
-                "500 calls a second with a routing callback that is slow, down or silent",
+                "long projects",
+                "tests/projects/under-attack",
+                "Two minutes of attacks by one project beside another, on a disk of 500 MB; needs two idle cores",
             ),
             Task::script(
                 "long fuzz",
