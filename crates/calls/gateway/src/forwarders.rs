@@ -10,7 +10,7 @@ use tandem_rooms::{Checkpoint, ParticipantSink, RoomEvent, RoomUpdate, RpcReques
 use tandem_rtp_io::{MediaEvent, MediaEvents};
 use tandem_sip_io::CommandSender;
 
-use crate::command::GatewayCommand;
+use crate::command::{CallCommand, GatewayCommand};
 use crate::slot::Slot;
 
 /// The lowest of the four bits in a cookie that name the thread. They are the top bits of the slot's index, which is
@@ -42,7 +42,8 @@ impl MediaEvents for MediaEventForwarder {
         let Some(sender) = self.0.get().map(|senders| &senders[thread % senders.len()]) else {
             return tracing::error!("an event of a media leg was lost");
         };
-        let command = GatewayCommand::Media(cookie & !THREAD_MASK, event);
+        let slot = Slot::of(cookie & !THREAD_MASK);
+        let command = GatewayCommand::Call(slot, CallCommand::Media(event));
         if matches!(event, MediaEvent::Report(_)) {
             // If the mailbox is full, the next report has the same statistics.
             let _ = sender.post(command);
@@ -60,46 +61,41 @@ pub(crate) struct RoomEventForwarder {
 
 impl ParticipantSink for RoomEventForwarder {
     fn room_event(&self, event: RoomEvent) {
-        let command = GatewayCommand::Room(self.slot.number(), event);
-        self.command_sender.reply(command);
+        CallCommand::Room(event).post(self.slot, &self.command_sender);
     }
 
     fn participant_updated(&self) {
-        let command = GatewayCommand::ParticipantUpdated(self.slot.number());
-        self.command_sender.reply(command);
+        CallCommand::ParticipantUpdated.post(self.slot, &self.command_sender);
     }
 
     fn room_update(&self, update: &RoomUpdate) {
         let RoomUpdate::Data(data) = update else {
             return;
         };
-        let cookie = self.slot.number();
-        let key = data.key.map(|key| GatewayCommand::Key(cookie, key));
-        let rpc = || Some(GatewayCommand::Rpc(cookie, Box::new(RpcRequest::of(data)?)));
+        let key = data.key.map(CallCommand::Key);
+        let rpc = || Some(CallCommand::Rpc(Box::new(RpcRequest::of(data)?)));
         if let Some(command) = key.or_else(rpc) {
             // If the mailbox is full, the message is lost as on a bad connection.
-            let _ = self.command_sender.post(command);
+            let _ = self
+                .command_sender
+                .post(GatewayCommand::Call(self.slot, command));
         }
     }
 
     fn agent_joined(&self, name: &str) {
-        let command = GatewayCommand::AgentJoined(self.slot.number(), name.into());
-        self.command_sender.reply(command);
+        CallCommand::AgentJoined(name.into()).post(self.slot, &self.command_sender);
     }
 
     fn room_bound(&self, residency: &Residency) {
-        let command = GatewayCommand::RoomBound(self.slot.number(), residency.clone());
-        self.command_sender.reply(command);
+        CallCommand::RoomBound(residency.clone()).post(self.slot, &self.command_sender);
     }
 
     fn room_moved(&self, checkpoint: Checkpoint) {
-        let command = GatewayCommand::RoomMoved(self.slot.number(), Box::new(checkpoint));
-        self.command_sender.reply(command);
+        CallCommand::RoomMoved(Box::new(checkpoint)).post(self.slot, &self.command_sender);
     }
 
     fn last_attributes(&self, attributes: &Attributes) {
-        let command = GatewayCommand::LastAttributes(self.slot.number(), attributes.clone());
-        self.command_sender.reply(command);
+        CallCommand::LastAttributes(attributes.clone()).post(self.slot, &self.command_sender);
     }
 }
 

@@ -15,18 +15,17 @@ use tandem_tasks::contain_panic;
 
 use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
-use crate::call::failover::{Failover, fence, hand_over, save, unanswered};
-use crate::call::inbound::{intake, routing};
-use crate::call::outbound::{placing, reroute};
+use crate::call::failover::{Failover, hand_over, save, unanswered};
+use crate::call::inbound::intake;
+use crate::call::outbound::placing;
 use crate::call::ringing::revocation::Revocations;
 use crate::call::ringing::{Ringing, revocation};
-use crate::call::room::events;
 use crate::call::table::CallTable;
 use crate::call::transfer::pending::{self, PendingTransfers};
 use crate::call::transfer::{refer_in, replaces};
 use crate::call::wait::fallback_call;
 use crate::call::wait::fallback_call::FallbackCalls;
-use crate::call::{CallContext, LiveCall, failover, next_hop, ringing, route};
+use crate::call::{CallContext, LiveCall, failover, ringing, route};
 use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
@@ -43,7 +42,6 @@ use crate::sip::headers;
 use crate::sip::request::{IncomingRequest, Refused, capabilities};
 use crate::siprec::RecordingSessions;
 use crate::siprec::session::ALLOW;
-use crate::slot::Slot;
 use crate::token::Token;
 use crate::trunks::monitor::TrunkMonitor;
 
@@ -430,73 +428,13 @@ impl Gateway {
     fn route_command(&mut self, command: GatewayCommand, endpoint: &mut Endpoint, now: Instant) {
         let cx = &mut self.context(endpoint, now);
         match command {
-            GatewayCommand::Media(slot, event) => route::media_event(Slot::of(slot), event, cx),
-            GatewayCommand::Room(slot, event) => {
-                cx.with_call(Slot::of(slot), |call, cx| events::handle(call, event, cx))
-            }
-            GatewayCommand::RoomMoved(slot, checkpoint) => {
-                cx.with_call(Slot::of(slot), |call, cx| {
-                    // A planned move is followed at once, because the room's other callers wait for this one. After any
-                    // other move, `fence` first makes sure that no other node has taken the call over.
-                    if checkpoint.is_planned() {
-                        events::follow_room(call, *checkpoint, cx);
-                    } else {
-                        fence::room_moved(call, checkpoint, cx);
-                    }
-                })
-            }
-            GatewayCommand::RoomBound(slot, residency) => cx
-                .with_call(Slot::of(slot), |call, cx| {
-                    events::room_bound(call, &residency, cx)
-                }),
-            GatewayCommand::AgentJoined(slot, name) => cx.with_call(Slot::of(slot), |call, cx| {
-                events::agent_joined(call, &name, cx)
-            }),
-            GatewayCommand::Key(slot, key) => route::key(Slot::of(slot), key, cx),
-            GatewayCommand::Rpc(slot, request) => cx.with_call(Slot::of(slot), |call, cx| {
-                events::handle_rpc(call, &request, cx)
-            }),
-            GatewayCommand::ParticipantUpdated(slot) => {
-                cx.with_call(Slot::of(slot), events::participant_updated)
-            }
-            GatewayCommand::LastAttributes(slot, attributes) => {
-                route::last_attributes(Slot::of(slot), attributes, cx)
-            }
-            GatewayCommand::Routed(slot, response) => cx.with_call(Slot::of(slot), |call, cx| {
-                routing::handle_response(call, *response, cx)
-            }),
-            GatewayCommand::Redirected(slot, uri, found) => {
-                route::redirection(Slot::of(slot), &uri, found, cx)
-            }
-            GatewayCommand::NextTrunk(slot, found) => cx.with_call(Slot::of(slot), |call, cx| {
-                reroute::handle_found(call, found, cx)
-            }),
-            GatewayCommand::SilenceChecked {
-                slot,
-                is_transferring,
-            } => cx.with_call(Slot::of(slot), |call, cx| {
-                call.handle_silence_check(is_transferring, cx)
-            }),
-            GatewayCommand::MediaHost(slot, name, found) => {
-                route::media_host(Slot::of(slot), &name, &found, cx)
-            }
-            GatewayCommand::PeerAddresses(slot, addresses) => {
-                route::peer_addresses(Slot::of(slot), &addresses, cx)
-            }
-            GatewayCommand::NextHop(slot, located) => cx.with_call(Slot::of(slot), |call, cx| {
-                next_hop::handle_located(call, *located, cx)
-            }),
+            GatewayCommand::Call(slot, command) => route::command(slot, command, cx),
             GatewayCommand::Originate(order) => placing::begin(*order, cx),
-            GatewayCommand::FallbackCall(slot, order) => {
-                fallback_call::begin(Slot::of(slot), *order, cx)
-            }
+            GatewayCommand::FallbackCall(slot, order) => fallback_call::begin(slot, *order, cx),
             GatewayCommand::Referred(referred) => refer_in::begin_referred(*referred, cx),
             GatewayCommand::Recorder(id, found) => route::recorder(&id, found, cx),
             GatewayCommand::Abandoned(id) => cx.with_call_by_id(&id, placing::abandon),
-            GatewayCommand::HangUp(id) => cx.with_call_by_id(&id, |call, cx| {
-                failover::end_on_order(call, ReasonCode::Removed, cx)
-            }),
-            GatewayCommand::CutOff(id, reason) => {
+            GatewayCommand::HangUp(id, reason) => {
                 cx.with_call_by_id(&id, |call, cx| failover::end_on_order(call, reason, cx))
             }
             GatewayCommand::HangUpAll => hand_over::hang_up_all(cx),
@@ -504,10 +442,9 @@ impl Gateway {
                 // The shutdown may have given up waiting.
                 let _ = requester.send(hand_over::leave_all(&ending, cx));
             }
-            GatewayCommand::Script(slot, event) => route::script_event(Slot::of(slot), *event, cx),
             GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
             GatewayCommand::ReferFinished(slot, outcome) => {
-                pending::finish(Slot::of(slot), outcome, cx);
+                pending::finish(slot, outcome, cx);
             }
             GatewayCommand::Move(order) => route::move_order(*order, cx),
             GatewayCommand::ChangeScript(order) => route::script_order(*order, cx),

@@ -49,7 +49,7 @@ mod trunks;
 
 pub use callbacks::{CallbackError, Callbacks, PendingCallback};
 pub use command::orders::{CallOrder, Referred, TransferOrder};
-pub use command::{FailoverOrder, GatewayCommand, RouteResponse, TrunkPlan};
+pub use command::{CallCommand, FailoverOrder, GatewayCommand, RouteResponse, TrunkPlan};
 pub use config::{
     DigestAlgorithm, EdgeConfig, GatewayConfig, RedirectPolicy, RegistrarConfig, SiprecConfig,
 };
@@ -60,6 +60,7 @@ pub use gateway::Gateway;
 pub use guard::DestinationGuard;
 pub use outbound::originator::Originator;
 pub use services::{Recordings, Services};
+pub use slot::Slot;
 pub use tandem_call::AnswerPolicy;
 pub use tandem_limits::LockoutPolicy;
 pub use tandem_registrar::Policy as RegistrarPolicy;

@@ -22,7 +22,7 @@ use tandem_sip_proto::{Dialog, Flow, PeerServers, Transport};
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::{CallContext, Inbound, LiveCall, Side, authority};
-use crate::command::{GatewayCommand, LocatedHop};
+use crate::command::{CallCommand, LocatedHop};
 use crate::services::Services;
 use crate::sip::next_hop::first_hop;
 
@@ -57,7 +57,7 @@ pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
             servers: found.next().unwrap_or_default(),
             trunks: trunks.into_iter().zip(found).collect(),
         };
-        command_sender.reply(GatewayCommand::NextHop(slot.number(), Box::new(located)));
+        CallCommand::NextHop(Box::new(located)).post(slot, &command_sender);
     });
 }
 

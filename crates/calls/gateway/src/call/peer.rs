@@ -14,7 +14,7 @@ use tandem_sip_proto::{Dialog, Flow};
 
 use super::node::LocalNode;
 use crate::call_info::CallInfo;
-use crate::command::GatewayCommand;
+use crate::command::CallCommand;
 use crate::phone_route::PhoneRoute;
 use crate::services::Services;
 use crate::slot::Slot;
@@ -184,8 +184,7 @@ impl CallPeer {
             resolver.look_up(project, destination, move |found| {
                 let flows = found.unwrap_or_default();
                 let addresses = flows.iter().map(|flow| flow.peer.ip()).collect();
-                let command = GatewayCommand::PeerAddresses(slot.number(), addresses);
-                command_sender.reply(command);
+                CallCommand::PeerAddresses(addresses).post(slot, &command_sender);
             });
         }
     }

@@ -1,14 +1,13 @@
 //! Finds the call of an event on this SIP thread, and passes the event to it.
 //!
-//! Events name their call by its id or by its `Slot`, the key in the thread's table of calls. The events here concern
-//! one part of a call, or need a response or a clean-up even if their call is gone. An *order* is the request of an API
-//! client, with the channel for its reply.
+//! Events name their call by its id or by its `Slot`, the key in the thread's table of calls. An *order* is the request
+//! of an API client, with the channel for its reply, and is answered even if its call is gone.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
 
 use tandem_call::Input;
 use tandem_call_log::{CallEvent, MoveStep};
-use tandem_model::{Attributes, CallId, ReasonCode};
+use tandem_model::{CallId, ReasonCode};
 use tandem_outbound::{
     MoveError, ScriptRefusal, ScriptRequest, SensitiveInputError, TransferError,
 };
@@ -18,11 +17,15 @@ use tandem_sip_proto::{DialogError, ServerTx};
 use tandem_sip_trace::MediaFact;
 use tandem_tasks::fail_point;
 
-use super::room::{RoomParticipant, move_room};
+use super::failover::fence;
+use super::inbound::routing;
+use super::outbound::reroute;
+use super::room::{RoomParticipant, events, move_room};
 use super::{
-    CallContext, Side, media_events, recording, ringing, script, sensitive_input, transfer,
+    CallContext, LiveCall, Side, media_events, next_hop, recording, ringing, script,
+    sensitive_input, transfer,
 };
-use crate::command::ScriptEvent;
+use crate::command::CallCommand;
 use crate::command::orders::{MoveOrder, ScriptOrder, SensitiveInputOrder, TransferOrder};
 use crate::panic_throttle::PANIC_STATUS;
 use crate::sip::dialog_tags::named_call;
@@ -75,11 +78,62 @@ pub(crate) fn declined_answer(slot: Slot, cx: &CallContext<'_>) {
     }
 }
 
-pub(crate) fn media_event(slot: Slot, event: MediaEvent, cx: &mut CallContext<'_>) {
-    if let MediaEvent::AfterEnd { source, packets } = event {
+/// Passes a command to the call in this slot. If the call is gone, only late media leave a trace.
+pub(crate) fn command(slot: Slot, command: CallCommand, cx: &mut CallContext<'_>) {
+    if let CallCommand::Media(MediaEvent::AfterEnd { source, packets }) = command {
         media_after_end(slot, source, packets, cx);
     } else {
-        cx.with_call(slot, |call, cx| media_events::handle(call, event, cx));
+        cx.with_call(slot, |call, cx| handle_command(call, command, cx));
+    }
+}
+
+fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContext<'_>) {
+    match command {
+        CallCommand::Media(event) => media_events::handle(call, event, cx),
+        CallCommand::Room(event) => events::handle(call, event, cx),
+        // A planned move is followed at once, because the room's other callers wait for this one. After any other
+        // move, `fence` first makes sure that no other node has taken the call over.
+        CallCommand::RoomMoved(checkpoint) if checkpoint.is_planned() => {
+            events::follow_room(call, *checkpoint, cx);
+        }
+        CallCommand::RoomMoved(checkpoint) => fence::room_moved(call, checkpoint, cx),
+        CallCommand::RoomBound(residency) => events::room_bound(call, &residency, cx),
+        CallCommand::AgentJoined(name) => events::agent_joined(call, &name, cx),
+        CallCommand::Key(key) => events::handle_key(call, key, cx),
+        CallCommand::Rpc(request) => events::handle_rpc(call, &request, cx),
+        CallCommand::ParticipantUpdated => events::participant_updated(call, cx),
+        // They are kept for the header fields of the BYE.
+        CallCommand::LastAttributes(attributes) => {
+            call.participant = RoomParticipant::Removed(attributes);
+        }
+        CallCommand::Routed(response) => routing::handle_response(call, *response, cx),
+        CallCommand::Script(event) => {
+            script::handle_event(call, *event, ringing::dial::check_document, cx);
+        }
+        CallCommand::Redirected(uri, found) => {
+            if let Side::Outbound(outbound) = &mut call.side
+                && outbound.follow_redirection(
+                    &uri,
+                    found,
+                    call.slot,
+                    cx.node(),
+                    cx.endpoint,
+                    cx.now,
+                )
+            {
+                call.drive(cx);
+            }
+        }
+        CallCommand::NextTrunk(found) => reroute::handle_found(call, found, cx),
+        CallCommand::SilenceChecked { is_transferring } => {
+            call.handle_silence_check(is_transferring, cx);
+        }
+        CallCommand::MediaHost(name, found) => {
+            call.media
+                .handle_host(&name, &found, &call.id, call.peer.flow(), cx.services);
+        }
+        CallCommand::PeerAddresses(addresses) => call.peer.add_addresses(&addresses),
+        CallCommand::NextHop(located) => next_hop::handle_located(call, *located, cx),
     }
 }
 
@@ -93,48 +147,6 @@ fn media_after_end(slot: Slot, source: SocketAddr, packets: u64, cx: &CallContex
             .capture
             .note(sip_call_id.as_bytes(), fact, cx.now);
     }
-}
-
-/// Keeps the attributes of a participant that is being removed, for the header fields of the BYE.
-pub(crate) fn last_attributes(slot: Slot, attributes: Attributes, cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, _| {
-        call.participant = RoomParticipant::Removed(attributes)
-    });
-}
-
-/// Passes on a key that another participant has sent to the peer.
-pub(crate) fn key(slot: Slot, key: char, cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, cx| {
-        call.script.handle_key_of_room(key);
-        // An agent answers a menu with keys.
-        call.agent.excuse();
-        call.send_keys(key.encode_utf8(&mut [0; 4]), cx);
-        call.drive(cx);
-    });
-}
-
-/// Passes on the addresses of the host name in the peer's SDP.
-pub(crate) fn media_host(slot: Slot, name: &str, found: &LookupResult, cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, cx| {
-        call.media
-            .handle_host(name, found, &call.id, call.peer.flow(), cx.services)
-    });
-}
-
-/// Passes on the addresses of a host name in the call's dialog.
-pub(crate) fn peer_addresses(slot: Slot, addresses: &[IpAddr], cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, _| call.peer.add_addresses(addresses));
-}
-
-/// Passes on the addresses of a contact that a 3xx has named.
-pub(crate) fn redirection(slot: Slot, uri: &[u8], found: LookupResult, cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, cx| {
-        if let Side::Outbound(outbound) = &mut call.side
-            && outbound.follow_redirection(uri, found, slot, cx.node(), cx.endpoint, cx.now)
-        {
-            call.drive(cx);
-        }
-    });
 }
 
 /// Invites the recorder whose addresses were looked up for a call.
@@ -176,12 +188,6 @@ pub(crate) fn script_order(order: ScriptOrder, cx: &mut CallContext<'_>) {
     let _ = order
         .requester
         .send(outcome.unwrap_or(Err(ScriptRefusal::UnknownCall)));
-}
-
-pub(crate) fn script_event(slot: Slot, event: ScriptEvent, cx: &mut CallContext<'_>) {
-    cx.with_call(slot, |call, cx| {
-        script::handle_event(call, event, ringing::dial::check_document, cx)
-    });
 }
 
 pub(crate) fn sensitive_input_order(order: SensitiveInputOrder, cx: &mut CallContext<'_>) {

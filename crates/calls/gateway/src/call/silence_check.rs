@@ -9,13 +9,13 @@ use tandem_model::CallId;
 
 use super::node::LocalNode;
 use crate::callbacks::PendingCallback;
-use crate::command::GatewayCommand;
+use crate::command::CallCommand;
 use crate::slot::Slot;
 
 /// The longest delay of a silent agent's notice. Without an answer by then, no transfer is assumed.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// Begins a check. [`GatewayCommand::SilenceChecked`] follows, unless the result is dropped.
+/// Begins a check. [`CallCommand::SilenceChecked`] follows, unless the result is dropped.
 pub(super) fn begin(call: &CallId, slot: Slot, node: LocalNode<'_>) -> PendingCallback {
     let record = node.services.plane.calls().get(call);
     let caller = record
@@ -34,9 +34,6 @@ pub(super) fn begin(call: &CallId, slot: Slot, node: LocalNode<'_>) -> PendingCa
                 }
                 None => false,
             };
-            command_sender.reply(GatewayCommand::SilenceChecked {
-                slot: slot.number(),
-                is_transferring,
-            });
+            CallCommand::SilenceChecked { is_transferring }.post(slot, &command_sender);
         })
 }

@@ -35,59 +35,25 @@ use crate::routing::reply::Reply;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
 
-/// A command or an event from another thread. A leading `u64` is the number of the call's slot.
+/// A command or an event from another thread.
 #[derive(Debug)]
 pub enum GatewayCommand {
-    /// An event of a media leg.
-    Media(u64, MediaEvent),
-    /// An event of a participant.
-    Room(u64, RoomEvent),
-    /// The room of a participant has moved from this node to another.
-    RoomMoved(u64, Box<tandem_rooms::Checkpoint>),
-    /// The room of a participant must stay in these regions.
-    RoomBound(u64, Residency),
-    /// The agent with this name publishes audio in the room of a participant.
-    AgentJoined(u64, Box<str>),
-    /// Play a DTMF key that another participant has sent.
-    Key(u64, char),
-    /// Another participant calls a method of this one.
-    Rpc(u64, Box<RpcRequest>),
-    /// An API client has changed a participant.
-    ParticipantUpdated(u64),
-    /// The last attributes of a participant that is being removed from a room of this node.
-    LastAttributes(u64, Attributes),
-    /// The routing callback of a call has responded, or has failed.
-    Routed(u64, Box<RouteResponse>),
+    /// A command for the call in this slot.
+    Call(Slot, CallCommand),
     /// Place a call.
     Originate(Box<CallOrder>),
     /// Place the call to the fallback number of a waiting caller.
-    FallbackCall(u64, Box<CallOrder>),
-    /// An event for the script of a call.
-    Script(u64, Box<ScriptEvent>),
+    FallbackCall(Slot, Box<CallOrder>),
     /// A step of ringing the phones of accounts.
     Ring(Box<RingCommand>),
     /// The looked-up addresses of the SIPREC recorder, for this call.
     Recorder(CallId, LookupResult),
-    /// The looked-up targets of a redirected call.
-    Redirected(u64, Box<[u8]>, LookupResult),
-    /// The next trunk of a call's route set; `None` if no trunk can take the call.
-    NextTrunk(u64, Option<Box<FoundTrunk>>),
-    /// Whether the agent of a call, which seems silent, is placing a transfer.
-    SilenceChecked { slot: u64, is_transferring: bool },
-    /// The looked-up address of a host name in a peer's SDP.
-    MediaHost(u64, Box<str>, LookupResult),
-    /// The looked-up addresses of host names in the dialog of a call.
-    PeerAddresses(u64, Vec<IpAddr>),
-    /// The looked-up next hop of a call's dialog.
-    NextHop(u64, Box<LocatedHop>),
     /// Another thread has verified the address of this peer.
     Verified(IpAddr),
     /// The requester of this call no longer waits for the answer.
     Abandoned(CallId),
-    /// End a call at an operator's request.
-    HangUp(CallId),
-    /// Ends a call that has reached a limit.
-    CutOff(CallId, ReasonCode),
+    /// End a call at an operator's request, or because it has reached a limit.
+    HangUp(CallId, ReasonCode),
     /// Move the participant of a call to another room.
     Move(Box<MoveOrder>),
     /// Change the verbs or streams of a call, or list its streams.
@@ -100,8 +66,8 @@ pub enum GatewayCommand {
     Transfer(Box<TransferOrder>),
     /// The looked-up targets of a call that a peer requested by REFER.
     Referred(Box<Referred>),
-    /// The target of a peer's REFER has answered or failed.
-    ReferFinished(u64, ReferOutcome),
+    /// The target of a peer's REFER has answered or failed. The referrer in this slot may have ended.
+    ReferFinished(Slot, ReferOutcome),
     /// Look up hosts that peers name with this resolver.
     Resolver(Resolver),
     /// Monitor and register these outbound trunks, and no others. For the first thread only.
@@ -117,6 +83,52 @@ pub enum GatewayCommand {
     LeaveAll(Arc<[CallId]>, oneshot::Sender<usize>),
     /// Reply when every BYE has its response, or can get none any more.
     AwaitByes(oneshot::Sender<()>),
+}
+
+/// A command or an event for one call. It is dropped if the call has ended.
+#[derive(Debug)]
+pub enum CallCommand {
+    /// An event of the call's media leg.
+    Media(MediaEvent),
+    /// An event of the call's participant.
+    Room(RoomEvent),
+    /// The room of the participant has moved from this node to another.
+    RoomMoved(Box<tandem_rooms::Checkpoint>),
+    /// The room of the participant must stay in these regions.
+    RoomBound(Residency),
+    /// The agent with this name publishes audio in the room of the participant.
+    AgentJoined(Box<str>),
+    /// Play a DTMF key that another participant has sent.
+    Key(char),
+    /// Another participant calls a method of this one.
+    Rpc(Box<RpcRequest>),
+    /// An API client has changed the participant.
+    ParticipantUpdated,
+    /// The last attributes of the participant, which is being removed from a room of this node.
+    LastAttributes(Attributes),
+    /// The routing callback of the call has responded, or has failed.
+    Routed(Box<RouteResponse>),
+    /// An event for the script of the call.
+    Script(Box<ScriptEvent>),
+    /// The looked-up targets of a contact that a 3xx has named.
+    Redirected(Box<[u8]>, LookupResult),
+    /// The next trunk of the call's route set; `None` if no trunk can take the call.
+    NextTrunk(Option<Box<FoundTrunk>>),
+    /// Whether the agent of the call, which seems silent, is placing a transfer.
+    SilenceChecked { is_transferring: bool },
+    /// The looked-up address of a host name in the peer's SDP.
+    MediaHost(Box<str>, LookupResult),
+    /// The looked-up addresses of host names in the dialog of the call.
+    PeerAddresses(Vec<IpAddr>),
+    /// The looked-up next hop of the call's dialog.
+    NextHop(Box<LocatedHop>),
+}
+
+impl CallCommand {
+    /// Sends the command to a call, even if the queue of its thread is full.
+    pub(crate) fn post(self, call: Slot, sender: &CommandSender<GatewayCommand>) {
+        sender.reply(GatewayCommand::Call(call, self));
+    }
 }
 
 /// The addresses of a dialog's first route or Contact. A look-up that has failed has none.
@@ -162,8 +174,7 @@ pub enum ScriptEvent {
 
 impl ScriptEvent {
     pub(crate) fn post(self, call: Slot, sender: &CommandSender<GatewayCommand>) {
-        let command = GatewayCommand::Script(call.number(), Box::new(self));
-        sender.reply(command);
+        CallCommand::Script(Box::new(self)).post(call, sender);
     }
 }
 
@@ -191,7 +202,7 @@ impl ReferOutcome {
     /// Sends the outcome to the call that has received the REFER. It goes through the queue even on the same thread,
     /// because that call may be handling an event now, and is out of the call table meanwhile.
     pub(crate) fn post(self, referrer: Slot, sender: &CommandSender<GatewayCommand>) {
-        sender.reply(GatewayCommand::ReferFinished(referrer.number(), self));
+        sender.reply(GatewayCommand::ReferFinished(referrer, self));
     }
 }
 

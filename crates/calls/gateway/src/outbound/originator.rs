@@ -139,7 +139,7 @@ impl Originate for Originator {
         let posted = self
             .command_sender
             .to_thread_of(call.as_str())
-            .post(GatewayCommand::HangUp(call.clone()));
+            .post(GatewayCommand::HangUp(call.clone(), ReasonCode::Removed));
         posted.map_err(|_| GatewayBusy)
     }
 
@@ -157,7 +157,7 @@ impl Originate for Originator {
     fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
         let sender = self.command_sender.to_thread_of(call.as_str());
         sender
-            .post(GatewayCommand::CutOff(call.clone(), reason))
+            .post(GatewayCommand::HangUp(call.clone(), reason))
             .map_err(|_| GatewayBusy)
     }
 

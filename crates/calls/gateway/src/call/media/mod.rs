@@ -24,7 +24,7 @@ use tandem_sip_proto::{DialogRequest, Flow, Method, Transport};
 
 use super::node::LocalNode;
 use super::options::CallProfile;
-use crate::command::GatewayCommand;
+use crate::command::CallCommand;
 use crate::leg_admission::EmergencyPermit;
 use crate::services::Services;
 use crate::slot::Slot;
@@ -497,7 +497,7 @@ impl CallMedia {
         };
         let command_sender = node.command_sender.clone();
         resolver.look_up(project, destination, move |found| {
-            command_sender.reply(GatewayCommand::MediaHost(slot.number(), name, found));
+            CallCommand::MediaHost(name, found).post(slot, &command_sender);
         });
     }
 

@@ -9,7 +9,7 @@ use tandem_sip_proto::{Contacts, Endpoint, Flow, ForkingUac, Message, Transport}
 
 use super::Outbound;
 use crate::call::node::LocalNode;
-use crate::command::GatewayCommand;
+use crate::command::CallCommand;
 use crate::config::RedirectPolicy;
 use crate::sip::next_hop::{MAX_TARGETS, proxy};
 use crate::slot::Slot;
@@ -169,8 +169,7 @@ impl Outbound {
         let command_sender = node.command_sender.clone();
         let resolver = self.resolver.with_source(self.request.source_ip());
         resolver.look_up(self.request.call.project(), hop, move |found| {
-            let command = GatewayCommand::Redirected(slot.number(), uri, found);
-            command_sender.reply(command);
+            CallCommand::Redirected(uri, found).post(slot, &command_sender);
         });
     }
 }

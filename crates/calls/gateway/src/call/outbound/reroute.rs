@@ -16,7 +16,7 @@ use super::redirect::Redirects;
 use super::{Outbound, Stage, placing};
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side};
-use crate::command::GatewayCommand;
+use crate::command::CallCommand;
 use crate::command::orders::FoundTrunk;
 use crate::outbound::trunk_search::has_untried;
 use crate::record::{self, SentInvite};
@@ -46,8 +46,7 @@ impl Outbound {
                 found = search.next(rest) => found,
                 _ = ended => return,
             };
-            let command = GatewayCommand::NextTrunk(slot.number(), found.map(Box::new));
-            sender.reply(command);
+            CallCommand::NextTrunk(found.map(Box::new)).post(slot, &sender);
         });
         true
     }

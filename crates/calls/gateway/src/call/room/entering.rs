@@ -17,7 +17,7 @@ use crate::forwarders::sink;
 use crate::services::Services;
 
 impl LiveCall {
-    /// Enters the room. If the room may be on another node, the result arrives later as `GatewayCommand::Room`.
+    /// Enters the room. If the room may be on another node, the result arrives later as `CallCommand::Room`.
     pub(crate) fn enter(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
         let sink = sink(self.slot, cx.command_sender);
         self.open_leg(cx);

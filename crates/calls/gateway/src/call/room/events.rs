@@ -53,6 +53,15 @@ fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallConte
     call.drive(cx);
 }
 
+/// Passes on a key that another participant has sent to the peer.
+pub(crate) fn handle_key(call: &mut LiveCall, key: char, cx: &mut CallContext<'_>) {
+    call.script.handle_key_of_room(key);
+    // An agent answers a menu with keys.
+    call.agent.excuse();
+    call.send_keys(key.encode_utf8(&mut [0; 4]), cx);
+    call.drive(cx);
+}
+
 pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut CallContext<'_>) {
     let result = PhoneMethod::of(request).and_then(|method| match method {
         PhoneMethod::GetRemoteHeaders(method) => Ok(method.run(call.profile(), cx.services)),

@@ -96,7 +96,7 @@ fn look_up(
                 unresolved: Vec::new(),
                 referral: None,
             });
-            command_sender.reply(GatewayCommand::FallbackCall(caller.number(), order));
+            command_sender.reply(GatewayCommand::FallbackCall(caller, order));
         });
     pairs.roles.insert(caller, FallbackRole::LookingUp);
     true

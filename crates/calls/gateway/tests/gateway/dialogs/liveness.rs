@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_gateway::GatewayCommand;
+use tandem_gateway::{CallCommand, GatewayCommand, Slot};
 use tandem_model::ReasonCode;
 use tandem_rtp_io::MediaEvent;
 
@@ -19,7 +19,8 @@ fn report_silence(bench: &Bench) {
 
 /// Reports an event of the first call's media leg, and waits until the gateway has handled it.
 fn report(bench: &Bench, event: MediaEvent) {
-    post_and_wait(&bench.commands, GatewayCommand::Media(FIRST_CALL, event));
+    let command = GatewayCommand::Call(Slot::of(FIRST_CALL), CallCommand::Media(event));
+    post_and_wait(&bench.commands, command);
 }
 
 #[test]

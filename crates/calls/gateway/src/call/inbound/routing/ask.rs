@@ -13,13 +13,13 @@ use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::room::entry::first_entry;
 use crate::callbacks::PendingCallback;
-use crate::command::{GatewayCommand, RouteResponse};
+use crate::command::{CallCommand, RouteResponse};
 use crate::routing::answer::MAX_ANSWER_LEN;
 use crate::routing::reply::Reply;
 use crate::routing::request::{self, CallToRoute};
 use crate::services::Services;
 
-/// The outcome reaches the call's thread as [`GatewayCommand::Routed`].
+/// The outcome reaches the call's thread as [`CallCommand::Routed`].
 pub(super) fn ask(
     call: CallProfile<'_>,
     inbound: &Inbound,
@@ -33,13 +33,12 @@ pub(super) fn ask(
     let signer = callbacks.keys().signer(call.id.project(), None);
     let request = request::unsigned(url, &to_route, tandem_telemetry::now())?;
     tracing::debug!(call = %call.id, ?timeout, "the routing callback is asked");
-    let slot = call.slot.number();
+    let slot = call.slot;
     let sender = node.command_sender.clone();
     let rule = Arc::clone(&inbound.rule);
     let on_done = move |result: Result<_, _>| {
         let reply = result.map(|response| Reply::new(&response, &rule));
-        let command = GatewayCommand::Routed(slot, Box::new(RouteResponse(reply)));
-        sender.reply(command);
+        CallCommand::Routed(Box::new(RouteResponse(reply))).post(slot, &sender);
     };
     let span = spans::routing_callback(call.span);
     Ok(callbacks.send(request, signer, timeout, MAX_ANSWER_LEN, span, on_done))
