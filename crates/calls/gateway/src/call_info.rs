@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use tandem_call_log::CallRecord;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Account, AccountId, Evidence, Residency, attribute};
 use tandem_outbound::{OutboundRequest, SensitiveInputs};
@@ -46,6 +47,17 @@ pub(crate) struct CallInfo {
 impl CallInfo {
     pub(crate) fn account_id(&self) -> Option<&AccountId> {
         self.account.as_ref().map(|account| &account.id)
+    }
+
+    /// Finds the account that the record of a restored call names. Returns `false` if that has been deleted.
+    pub(crate) fn restore_account(&mut self, record: &CallRecord, plane: &ControlPlane) -> bool {
+        let verdict = record.verdict.as_ref();
+        let Some(id) = verdict.and_then(|verdict| verdict.account.as_ref()) else {
+            return true;
+        };
+        let catalog = plane.catalog_of(record.id.project());
+        self.account = catalog.accounts().by_id(id.as_str()).cloned();
+        self.account.is_some()
     }
 
     /// Counts a number that the call dials. Returns whether that is within `max`.

@@ -20,7 +20,7 @@ const MIN_WAIT: Duration = Duration::from_secs(5);
 /// How often a conversation alone has its call saved. A copy after each utterance would load the links between nodes.
 const SAVE_INTERVAL: Duration = Duration::from_secs(30);
 
-/// The agent of one call.
+/// The agent of one call. It is not saved: the conversation so far is in the call's record.
 #[derive(Default)]
 pub(super) struct AgentMonitor {
     /// When the call has entered its first room.

@@ -47,8 +47,8 @@ impl DetailsWriter {
         Self::starting_at(tandem_telemetry::now())
     }
 
-    /// For a call that another process has answered.
-    pub(super) fn resumed(record: &CallRecord) -> Self {
+    /// For a call that another process has answered. Only its record is saved.
+    pub(super) fn restore(record: &CallRecord) -> Self {
         Self {
             is_resumed: true,
             first_word: FirstWord::Settled,

@@ -14,7 +14,7 @@ use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_model::{DtmfMethod, ProjectId, ReasonCode, SpeechEvent, StatusEvent, attribute};
 use tandem_registrar_io::phones::DialogState;
-use tandem_rtp_io::{LegReport, Media};
+use tandem_rtp_io::LegReport;
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_tasks::{contain_panic, escalate_panic, fail_point};
 use tandem_telemetry::instruments;
@@ -22,11 +22,9 @@ use tandem_twiml::Action;
 
 use super::failover::{fence, save};
 use super::inbound::routing;
-use super::media::info_keys::InfoStep;
 use super::media::trace;
 use super::outbound::{early_media, responses};
 use super::room::conference;
-use super::session_timer::SessionStep;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
 use super::{beep, machine, next_hop};
@@ -65,62 +63,6 @@ impl LiveCall {
         for input in inputs {
             self.handle_input(input, now);
         }
-    }
-
-    /// Asks every part, because the table keeps only the earliest deadline of a call.
-    pub(crate) fn handle_timeout(&mut self, cx: &mut CallContext<'_>) {
-        // The table has already removed the deadline that was due. `drive` sets the next one.
-        self.deadline = None;
-        fail_point("timer", &self.id);
-        self.state_machine.handle_timeout(cx.now);
-        if self.hold_music.handle_timeout(cx.now) {
-            self.media.with_leg(cx.services, Media::await_speech);
-        }
-        if self.announcement.handle_timeout(cx.now) {
-            self.participant
-                .set_attributes(&[(attribute::ANNOUNCEMENT_PENDING, "")], cx.services);
-        }
-        self.agent
-            .handle_timeout(&self.id, self.slot, cx.node(), cx.now);
-        match &mut self.side {
-            Side::Inbound(inbound) => {
-                let timed_out = inbound.handle_timeout(self.peer.flow(), cx.endpoint, cx.now);
-                self.handle_inputs(timed_out, cx.now);
-            }
-            Side::Outbound(outbound) => outbound.handle_timeout(cx.endpoint, cx.now),
-        }
-        let transferred = self
-            .transfer
-            .handle_timeout(&self.media, cx.services, cx.now);
-        self.handle_inputs(transferred, cx.now);
-        match self
-            .session
-            .handle_timeout(&self.id, &mut self.media, cx.now)
-        {
-            None => {}
-            Some(SessionStep::End(input)) => self.handle_input(input, cx.now),
-            Some(SessionStep::Refresh(request)) => {
-                let is_sent = self.ask(request, cx.endpoint, cx.now);
-                if !is_sent {
-                    self.session
-                        .handle_unsent(&self.id, &mut self.media, cx.now);
-                }
-            }
-        }
-        match self.info_keys.handle_timeout(cx.now) {
-            None => {}
-            Some(InfoStep::Done) => self.handle_input(Input::DtmfSent, cx.now),
-            Some(InfoStep::Send(info)) => {
-                let is_sent = self.ask(info, cx.endpoint, cx.now);
-                if !is_sent {
-                    tracing::debug!(call = %self.id, "a key is lost, because the peer answers no requests");
-                }
-            }
-        }
-        if self.media.liveness_mut().handle_timeout(cx.now) {
-            self.handle_input(Input::MediaTimedOut, cx.now);
-        }
-        self.drive(cx);
     }
 
     /// Carries out the outputs of the call until there are none, then sets its timer.
@@ -239,29 +181,6 @@ impl LiveCall {
         // A released call only waits for the last report of its media leg, and needs no timer.
         let next = self.poll_timeout().filter(|_| self.closing.is_none());
         cx.calls.set_deadline(self.slot, &mut self.deadline, next);
-    }
-
-    fn poll_timeout(&self) -> Option<Instant> {
-        let of_invite = match &self.side {
-            Side::Inbound(inbound) => inbound.poll_timeout(),
-            Side::Outbound(outbound) => outbound.poll_timeout(),
-        };
-        [
-            self.state_machine.poll_timeout(),
-            of_invite,
-            self.transfer.poll_timeout(),
-            self.session.poll_timeout(),
-            self.media.poll_timeout(),
-            self.info_keys.poll_timeout(),
-            self.failover.poll_timeout(),
-            self.announcement.poll_timeout(),
-            self.hold_music.poll_timeout(),
-            self.agent.poll_timeout(),
-            self.script.poll_timeout().filter(|_| script::may_run(self)),
-        ]
-        .into_iter()
-        .flatten()
-        .min()
     }
 
     /// Carries out one output. Returns the resulting input, if it is known at once.

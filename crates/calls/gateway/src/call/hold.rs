@@ -21,7 +21,7 @@ use crate::slot::Slot;
 /// The owner of the default project's spoken announcements in the pools of prompts.
 const ANNOUNCEMENTS: &str = attribute::WAIT_ANNOUNCEMENT;
 
-/// The hold state of one call.
+/// The hold state of one call. It is not saved: [`Self::enter`] reads it from the participant's attributes.
 #[derive(Default)]
 pub(crate) struct CallHold {
     /// The state that the participant's attributes show.

@@ -12,7 +12,7 @@ const DRAIN_TIME: Duration = Duration::from_millis(300);
 /// The time for which the other party must be silent after that.
 const SILENCE_TIME: Duration = Duration::from_millis(700);
 
-/// Decides whether a call gets music on hold.
+/// Decides whether a call gets music on hold. It is not saved, because the room reports a hold again.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(super) enum HoldMusic {
     #[default]

@@ -33,6 +33,7 @@ mod options;
 mod origin;
 pub(crate) mod outbound;
 mod panics;
+mod parts;
 mod peer;
 mod recording;
 pub(crate) mod ringing;
@@ -102,9 +103,8 @@ use crate::sip::headers;
 use crate::siprec::RecordingSessions;
 use crate::slot::Slot;
 use crate::status_callbacks::StatusCallbacks;
-use crate::token::Token;
 
-/// One call of this gateway.
+/// One call of this gateway. `parts.rs` creates, saves, restores and wakes its parts.
 pub(crate) struct LiveCall {
     id: CallId,
     slot: Slot,
@@ -160,6 +160,16 @@ struct NewCall {
     session: SessionRefresh,
     began: Instant,
     spans: CallSpans,
+}
+
+/// The parts of a restored call that depend on why it is restored, and on the ports and listeners of this node.
+struct RestoredCall {
+    state_machine: Call,
+    side: Side,
+    flow: Flow,
+    media: CallMedia,
+    failover: CallFailover,
+    began: Instant,
 }
 
 /// The direction of a call, with its specific state.
@@ -384,11 +394,18 @@ impl<'a> CallContext<'a> {
 
     /// Adds a call to the table, and runs `begin` on it.
     fn add_call(&mut self, call: NewCall, begin: impl FnOnce(&mut LiveCall, &mut Self)) {
-        self.shared.add_call(call.id.project());
-        call.spans
-            .record_context(&call.id, self.services.plane.calls());
         let slot = self.calls.insert(|slot| LiveCall::new(slot, call));
-        self.with_call(slot, begin);
+        self.begin_call(slot, begin);
+    }
+
+    /// Counts a call that has just been added to the table, and runs `begin` on it.
+    fn begin_call(&mut self, slot: Slot, begin: impl FnOnce(&mut LiveCall, &mut Self)) {
+        self.with_call(slot, |call, cx| {
+            cx.shared.add_call(call.id.project());
+            call.spans
+                .record_context(&call.id, cx.services.plane.calls());
+            begin(call, cx);
+        });
     }
 
     fn is_full(&self) -> bool {
@@ -426,43 +443,6 @@ impl<'a> CallContext<'a> {
 }
 
 impl LiveCall {
-    fn new(slot: Slot, call: NewCall) -> Self {
-        Self {
-            id: call.id,
-            slot,
-            state_machine: call.state_machine,
-            trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
-            side: call.side,
-            requests: DialogClient::new(Token::Call(slot).pack(), None, rand::random()),
-            peer: CallPeer::new(call.flow),
-            info: call.info,
-            media: call.media,
-
-            dtmf: DtmfFilter::default(),
-            info_keys: InfoKeys::default(),
-            session: call.session,
-            participant: RoomParticipant::Absent,
-            agent: AgentMonitor::default(),
-            hold: CallHold::default(),
-            hold_music: HoldMusic::default(),
-            announcement: Announcement::default(),
-            end_request: EndRequest::default(),
-            script: CallScript::default(),
-            transfer: OutgoingTransfer::default(),
-            referral: IncomingTransfer::default(),
-            failover: CallFailover::default(),
-            details: DetailsWriter::new(),
-            status_callbacks: StatusCallbacks::default(),
-            began: call.began,
-            deadline: None,
-            final_status: 0,
-            closing: None,
-            is_finished: false,
-            has_panicked: false,
-            spans: call.spans,
-        }
-    }
-
     fn profile(&self) -> CallProfile<'_> {
         CallProfile {
             id: &self.id,

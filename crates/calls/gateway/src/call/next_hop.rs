@@ -49,7 +49,11 @@ pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
     let slot = call.slot;
     // These count for the peer, so that its calls cannot use up the share of a trunk's name.
     let owner = source.peer.ip().to_string();
-    let resolver = resolver.with_source(fixed_source(call, resolver.locals()));
+    let resolver = resolver.with_source(fixed_source(
+        &call.side,
+        call.peer.flow(),
+        resolver.locals(),
+    ));
     resolver.look_up_all(call.id.project(), &owner, destinations, move |found| {
         let mut found = found.into_iter().map(LookupResult::unwrap_or_default);
         let located = LocatedHop {
@@ -62,9 +66,9 @@ pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
 }
 
 /// The address from which all requests of a call must leave, to whichever server: a floating one, or its trunk's `source_ip`.
-fn fixed_source(call: &LiveCall, locals: &Locals) -> Option<IpAddr> {
-    let local = call.peer.flow().local.ip();
-    match &call.side {
+fn fixed_source(side: &Side, flow: Flow, locals: &Locals) -> Option<IpAddr> {
+    let local = flow.local.ip();
+    match side {
         // After a failover by re-INVITE, this is no longer the address that the trunk names.
         Side::Outbound(outbound) if outbound.request().source_ip().is_some() => Some(local),
         Side::Inbound(_) | Side::Outbound(_) => locals.floating_ip(local),
@@ -204,8 +208,8 @@ pub(super) fn named_by_trunk(inbound: &Inbound, services: &Services) -> Option<S
 
 /// Lets the dialog of an inbound call use the `tls_name` that its trunk has now. The operator may have corrected it since
 /// the look-up, and that may not have been made yet.
-pub(super) fn apply_tls_name(call: &mut LiveCall, node: LocalNode<'_>) {
-    if let Side::Inbound(inbound) = &mut call.side
+pub(super) fn apply_tls_name(side: &mut Side, node: LocalNode<'_>) {
+    if let Side::Inbound(inbound) = side
         && inbound.dialog.flow().transport == Transport::Tls
         && let Some(host) = named_by_trunk(inbound, node.services)
         && let Some(name) = node.resolver.and_then(|one| one.locals().peer_name(&host))
@@ -238,7 +242,8 @@ pub(super) fn save(dialog: &Dialog, node: LocalNode<'_>) -> (Vec<Target>, Vec<St
 
 /// Gives a restored call the servers that [`save`] has returned, so that its first request waits for no look-up.
 pub(super) fn restore(
-    call: &mut LiveCall,
+    side: &mut Side,
+    flow: Flow,
     servers: &[Target],
     tls_names: &[String],
     node: LocalNode<'_>,
@@ -246,8 +251,8 @@ pub(super) fn restore(
     let Some(locals) = node.resolver.map(Resolver::locals) else {
         return;
     };
-    let source = fixed_source(call, locals);
-    let Some(dialog) = call.side.dialog() else {
+    let source = fixed_source(side, flow, locals);
+    let Some(dialog) = side.dialog() else {
         return;
     };
     let name = tls_names.first().map_or("", String::as_str);
@@ -257,5 +262,5 @@ pub(super) fn restore(
         flows: servers.iter().filter_map(flow).collect(),
         tls_names: tls_names.collect(),
     });
-    apply_tls_name(call, node);
+    apply_tls_name(side, node);
 }

@@ -13,9 +13,11 @@ use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Dialog, Flow};
 
 use super::node::LocalNode;
+use super::{Side, next_hop};
 use crate::call_info::CallInfo;
 use crate::command::CallCommand;
 use crate::phone_route::PhoneRoute;
+use crate::saved_call::SavedPeer;
 use crate::services::Services;
 use crate::slot::Slot;
 
@@ -40,6 +42,50 @@ impl CallPeer {
             addresses: Vec::new(),
             has_looked_up: false,
         }
+    }
+
+    /// The peer of a call that another process had. Its dialog gets back the servers and the flow that it had there.
+    pub(super) fn restore(
+        saved: &SavedPeer,
+        flow: Flow,
+        side: &mut Side,
+        info: &CallInfo,
+        project: ProjectId,
+        node: LocalNode<'_>,
+    ) -> Self {
+        let mut peer = Self::new(flow);
+        peer.add_addresses(&saved.addresses);
+        peer.begin_dialog(side.dialog(), info, project);
+        next_hop::restore(side, flow, &saved.servers, &saved.tls_names, node);
+        let phone = saved.phone.clone().unwrap_or_default();
+        peer.identify_phone(side.dialog(), info, Some(phone), node.services);
+        // A peer whose connection is at a third node has not noticed the failure, and so would not reconnect.
+        if let Some(relay) = saved.relay
+            && node.services.phones.can_reach(relay)
+            && let Some(dialog) = side.dialog()
+        {
+            dialog.set_flow(flow.through(relay));
+        }
+        peer
+    }
+
+    /// `None` without a dialog.
+    pub(super) fn save(&self, side: &mut Side, node: LocalNode<'_>) -> Option<SavedPeer> {
+        let mut addresses = match side {
+            Side::Inbound(_) => self.addresses.clone(),
+            Side::Outbound(outbound) => [outbound.addresses(), &self.addresses].concat(),
+        };
+        addresses.sort_unstable();
+        addresses.dedup();
+        let dialog = side.dialog()?;
+        let (servers, tls_names) = next_hop::save(dialog, node);
+        Some(SavedPeer {
+            servers,
+            tls_names,
+            addresses,
+            phone: self.phone().map(PhoneRoute::save),
+            relay: dialog.flow().relay(),
+        })
     }
 
     pub(super) fn flow(&self) -> Flow {
@@ -112,16 +158,6 @@ impl CallPeer {
             self.flow = dialog.flow();
         }
         has_moved
-    }
-
-    /// Lets a call that another process had use the peer's connection at a third node again. The peer has not noticed
-    /// the failure, and so would not reconnect.
-    pub(super) fn resume_relay(&self, dialog: Option<&mut Dialog>, node: u64, services: &Services) {
-        if services.phones.can_reach(node)
-            && let Some(dialog) = dialog
-        {
-            dialog.set_flow(self.flow.through(node));
-        }
     }
 
     /// Gives up a flow through another node, on which a request has failed.

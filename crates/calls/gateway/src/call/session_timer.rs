@@ -11,6 +11,7 @@ use tandem_sip_proto::session_timer::{
 use tandem_sip_proto::{DialogRequest, Failure, HeaderName, Message, Method};
 
 use super::media::CallMedia;
+use crate::saved_call::SavedParts;
 use crate::sip::invitation::refreshed_by_caller;
 
 /// The session timer of a call.
@@ -74,6 +75,11 @@ impl SessionRefresh {
             timer: asked.map(|asked| SessionTimer::resumed(asked, now).by(RefreshMethod::Update)),
             ..Self::default()
         }
+    }
+
+    /// A restored call has no timer until its peer has responded, so [`Self::resumed`] gets this value only then.
+    pub(super) fn save(&self, saved: &mut SavedParts) {
+        saved.session_expires = self.expires_value();
     }
 
     /// Starts the timer, and returns the header fields of our 2xx.

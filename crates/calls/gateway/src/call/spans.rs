@@ -24,7 +24,8 @@ impl CallSpans {
     }
 
     /// The spans of a call that comes from another process, in the trace that it had there.
-    pub(super) fn resumed(record: &CallRecord, direction: &'static str) -> Self {
+    pub(super) fn restore(record: &CallRecord) -> Self {
+        let direction = record.direction.name();
         let former = record.details.traceparent.as_deref();
         Self::from_call(spans::resumed_call(former, &record.id, direction))
     }

@@ -265,6 +265,11 @@ pub(crate) enum Restoration {
 }
 
 impl Restoration {
+    /// Whether the call is over, and is only rebuilt to send its BYE.
+    pub(crate) fn is_lost(&self) -> bool {
+        matches!(self, Self::Lost { .. } | Self::Reported)
+    }
+
     /// How long no process has carried the call; `None` if this gateway has no loss to report.
     pub(crate) fn outage(&self) -> Option<Duration> {
         match self {

@@ -3,6 +3,7 @@
 //! not know.
 
 use std::collections::BTreeMap;
+use std::mem::take;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,6 @@ use tandem_call_log::{
     CallDetails, CallRecord, CallState, Direction, Parties, Times, VerdictRecord,
 };
 use tandem_dispatch::{Entry, PinInput};
-use tandem_failover_io::PeerAudio;
 use tandem_model::{
     AccountId, AnchoredClock, CallId, DispatchRuleId, PhoneNumber, PinTag, ReasonCode, Residency,
     Revision, RoomName, Timestamp, TrunkId, attribute,
@@ -30,7 +30,7 @@ use tandem_sip_proto::{PendingInvite, SavedDialog, Transport};
 use tandem_usage::CallOwner;
 use tandem_wire::internal as wire;
 
-use super::{RingingCall, SavedCall, SavedScript, clock, details};
+use super::{RingingCall, SavedCall, SavedPeer, SavedScript, clock, details};
 use crate::call_info::CallInfo;
 use crate::record;
 use crate::sip::headers;
@@ -55,37 +55,14 @@ pub(crate) fn call(id: &CallId, state: Bytes, clock: Option<AnchoredClock>) -> O
         final_status: Some(200),
         ..call_record(id, &call, clock, dialog.transport, dialog.peer)?
     };
-    let peer_audio = peer_audio(call.peer_audio());
-    if call.tls_names.is_empty() {
-        call.tls_names.extend(call.tls_name.take());
-    }
-    let media = call.media?;
+    let media = call.media.take()?;
     Some(SavedCall {
         max_duration: Duration::from_nanos(
             call.ends_at_unix_nanos
                 .saturating_sub(record.times.started.unix_nanos),
         ),
         record,
-        info: CallInfo {
-            caller: call.caller.into(),
-            called: call.called.into(),
-            route_answer: call.route_answer,
-            emergency: None,
-            dials: call.dials,
-            sensitive_inputs: call.sensitive_inputs.into_iter().map(Box::from).collect(),
-            caller_host: call.caller_host.into(),
-            is_private: call.record?.is_private,
-            from_headers: pairs(call.header_attributes),
-            remote_headers: RemoteHeaders::from_octets(call.remote_headers),
-            instance: None,
-            residency: Residency::from_names(&call.residency).ok()?,
-            // The gateway finds the account in its catalog.
-            account: None,
-            bridge: entry
-                .as_ref()
-                .and_then(|entry| entry.attributes.get(attribute::BRIDGE_ID).cloned()),
-            hops_left: None,
-        },
+        info: info(&mut call, entry.as_ref())?,
         dialog,
         trust: if media.is_admitted {
             Trust::Admitted
@@ -94,24 +71,51 @@ pub(crate) fn call(id: &CallId, state: Bytes, clock: Option<AnchoredClock>) -> O
         },
         session: session(media)?,
         entry,
-        has_passed_pin: call.has_passed_pin,
         restrictions,
-        room: room(call.room_state),
+        room: room(take(&mut call.room_state)),
         has_moved,
-        request: optional(call.request, OutboundRequest::decode)?,
-        session_expires: call.session_expires,
+        request: optional(call.request.take(), OutboundRequest::decode)?,
+        peer: peer(&mut call)?,
+        script: optional(call.script.take(), script)?,
+        parts: call,
+    })
+}
+
+fn info(call: &mut wire::SavedCall, entry: Option<&Entry>) -> Option<CallInfo> {
+    Some(CallInfo {
+        caller: take(&mut call.caller).into(),
+        called: take(&mut call.called).into(),
+        route_answer: take(&mut call.route_answer),
+        emergency: None,
+        dials: call.dials,
+        sensitive_inputs: call.sensitive_inputs.drain(..).map(Box::from).collect(),
+        caller_host: take(&mut call.caller_host).into(),
+        is_private: call.record.take()?.is_private,
+        from_headers: pairs(take(&mut call.header_attributes)),
+        remote_headers: RemoteHeaders::from_octets(take(&mut call.remote_headers)),
+        instance: None,
+        residency: Residency::from_names(&call.residency).ok()?,
+        // The gateway finds the account in its catalog.
+        account: None,
+        bridge: entry.and_then(|entry| entry.attributes.get(attribute::BRIDGE_ID).cloned()),
+        hops_left: None,
+    })
+}
+
+fn peer(call: &mut wire::SavedCall) -> Option<SavedPeer> {
+    if call.tls_names.is_empty() {
+        call.tls_names.extend(call.tls_name.take());
+    }
+    Some(SavedPeer {
         servers: call.servers.iter().filter_map(server).collect(),
-        tls_names: call.tls_names,
-        peer_audio,
-        peer_addresses: addresses(&call.peer_addresses)?,
-        relay: call.relay,
-        phone: call.phone.map(|phone| SavedPhone {
+        tls_names: take(&mut call.tls_names),
+        addresses: addresses(&call.peer_addresses)?,
+        phone: call.phone.take().map(|phone| SavedPhone {
             key: phone.key,
             instance: phone.instance,
             others: phone.others,
         }),
-        has_login: call.has_login,
-        script: optional(call.script, script)?,
+        relay: call.relay,
     })
 }
 
@@ -273,17 +277,6 @@ fn server(server: &wire::SavedServer) -> Option<Target> {
         transport: Transport::of(server.transport.as_bytes())?,
         address: server.address.parse().ok()?,
     })
-}
-
-fn peer_audio(audio: wire::PeerAudio) -> PeerAudio {
-    match audio {
-        wire::PeerAudio::Absent => PeerAudio::Absent,
-        wire::PeerAudio::Paused => PeerAudio::Paused,
-        // A gateway of release 0.2.0 sends on during a hand-over, so its calls need the further offers most. But nothing is
-        // known of their audio, so none of them may be ended for its silence.
-        wire::PeerAudio::Intermittent | wire::PeerAudio::Unspecified => PeerAudio::Intermittent,
-        wire::PeerAudio::Steady => PeerAudio::Steady,
-    }
 }
 
 fn session(media: wire::SavedMedia) -> Option<SavedSession> {

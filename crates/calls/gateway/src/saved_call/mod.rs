@@ -12,11 +12,10 @@ pub(crate) mod to_wire;
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_call_log::CallRecord;
 use tandem_dispatch::Entry;
-use tandem_failover_io::PeerAudio;
 use tandem_outbound::OutboundRequest;
 use tandem_registrar::SavedPhone;
 use tandem_rooms::{Restrictions, SavedRoom};
@@ -36,8 +35,8 @@ pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
 
 /// The state from which another process continues an answered call.
 ///
-/// The code that saves, encodes and restores a call names every field, without `..`. So the compiler asks of each new piece of
-/// state whether it is saved. A time of day must be by the call's clock: see `clock.rs`.
+/// These fields are checked when a copy is read, or are needed before the call has a thread. All else is in `parts`. A
+/// time of day must be by the call's clock: see `clock.rs`.
 pub(crate) struct SavedCall {
     pub(crate) record: CallRecord,
     pub(crate) info: CallInfo,
@@ -46,8 +45,6 @@ pub(crate) struct SavedCall {
     pub(crate) trust: Trust,
     /// The call's room and participant; `None` while the caller dials a PIN.
     pub(crate) entry: Option<Entry>,
-    /// Whether a caller without an entry has dialled the right PIN.
-    pub(crate) has_passed_pin: bool,
     pub(crate) restrictions: Restrictions,
     /// The participant's room with its jobs, in case that is lost with the call's gateway.
     pub(crate) room: Option<Arc<SavedRoom>>,
@@ -56,23 +53,28 @@ pub(crate) struct SavedCall {
     pub(crate) request: Option<OutboundRequest>,
     /// The longest duration of the call, counted from the start time in its record.
     pub(crate) max_duration: Duration,
-    /// The value of `Session-Expires` in our next request.
-    pub(crate) session_expires: Option<String>,
+    pub(crate) peer: SavedPeer,
+    /// `None` for a call without streams and TwiML.
+    pub(crate) script: Option<SavedScript>,
+    pub(crate) parts: SavedParts,
+}
+
+/// The message of a copy, in which each part of a call writes and reads its own fields. Those that [`SavedCall`] has
+/// are filled in by `to_wire.rs`, and must not be read here.
+pub(crate) type SavedParts = tandem_wire::internal::SavedCall;
+
+/// The ways by which another process reaches the peer of a call, and recognises it.
+pub(crate) struct SavedPeer {
     /// The servers of the dialog's next hop, besides the source of the peer's messages.
     pub(crate) servers: Vec<Target>,
     /// A new TLS connection to the peer needs a certificate for one of these names. Empty if none is known.
     pub(crate) tls_names: Vec<String>,
-    pub(crate) peer_audio: PeerAudio,
     /// Further addresses from which the peer may send requests.
-    pub(crate) peer_addresses: Vec<IpAddr>,
+    pub(crate) addresses: Vec<IpAddr>,
     /// `None` unless the peer is the phone of an account.
     pub(crate) phone: Option<SavedPhone>,
     /// The node that has the peer's connection, if that is another one than the call's.
     pub(crate) relay: Option<u64>,
-    /// Whether the peer may receive the credentials of the outbound trunk. The target of a redirection may not.
-    pub(crate) has_login: bool,
-    /// `None` for a call without streams and TwiML.
-    pub(crate) script: Option<SavedScript>,
 }
 
 /// The state from which another process continues the script of a call.
@@ -86,6 +88,15 @@ pub(crate) struct SavedScript {
 }
 
 impl SavedCall {
+    /// The start of the call in this process. An `Instant` means nothing in another one, so it is derived from the call's clock.
+    pub(crate) fn began(&self, now: Instant) -> Instant {
+        let time = self.record.time_at(tandem_telemetry::now());
+        let age = time
+            .unix_nanos
+            .saturating_sub(self.record.times.started.unix_nanos);
+        now.checked_sub(Duration::from_nanos(age)).unwrap_or(now)
+    }
+
     /// Moves CSeq and the version of the SDP past those that earlier processes may have sent.
     pub(crate) fn skip_take_overs(&mut self, take_overs: u32) {
         self.dialog
@@ -106,6 +117,7 @@ impl SavedCall {
         let dialog = &self.dialog;
         // If no other name is known, a TLS peer must prove that of its URI (RFC 5922 §7.3).
         let name = self
+            .peer
             .tls_names
             .first()
             .cloned()

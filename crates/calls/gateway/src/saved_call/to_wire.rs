@@ -7,7 +7,6 @@ use bytes::Bytes;
 use prost::Message as _;
 use tandem_call_log::CallRecord;
 use tandem_dispatch::{Entry, PinInput};
-use tandem_failover_io::PeerAudio;
 use tandem_rooms::{Restrictions, SavedRoom, encode_restrictions, encode_room};
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::{DtlsKeys, Encryption, SavedSession};
@@ -31,21 +30,14 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         session,
         trust,
         entry,
-        has_passed_pin,
         restrictions,
         room,
         has_moved,
         request,
         max_duration,
-        session_expires,
-        servers,
-        tls_names,
-        peer_audio,
-        peer_addresses,
-        phone,
-        relay,
-        has_login,
+        peer,
         script,
+        parts,
     } = call;
     let CallInfo {
         dials,
@@ -82,29 +74,25 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         dialog: Some(self::dialog(dialog)),
         media: Some(media(session, trust)),
         participant: entry.map(|entry| participant(entry, &restrictions, has_moved)),
-        has_passed_pin,
         room_state: room.as_deref().map(room_state).unwrap_or_default(),
         request: request.map(|request| request.encode()),
         ends_at_unix_nanos: record.times.started.unix_nanos.saturating_add(max_nanos),
-        session_expires,
         caller: caller.into(),
         called: called.into(),
         route_answer,
         caller_host: caller_host.into(),
         header_attributes: map(from_headers),
         remote_headers: remote_headers.into_octets(),
-        tls_name: tls_names.first().cloned(),
-        tls_names,
-        servers: servers.iter().map(server).collect(),
-        peer_audio: self::peer_audio(peer_audio).into(),
-        peer_addresses: texts(&peer_addresses),
-        relay,
-        phone: phone.map(|phone| wire::SavedPhone {
+        tls_name: peer.tls_names.first().cloned(),
+        tls_names: peer.tls_names,
+        servers: peer.servers.iter().map(server).collect(),
+        peer_addresses: texts(&peer.addresses),
+        relay: peer.relay,
+        phone: peer.phone.map(|phone| wire::SavedPhone {
             key: phone.key,
             instance: phone.instance,
             others: phone.others,
         }),
-        has_login,
         residency: residency.names(),
         from_account,
         to_account,
@@ -115,6 +103,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
             cookies: script.cookies.save(),
             has_listened: script.has_listened,
         }),
+        ..parts
     };
     message.encode_to_vec().into()
 }
@@ -207,15 +196,6 @@ fn server(server: &Target) -> wire::SavedServer {
     wire::SavedServer {
         transport: server.transport.as_str().to_owned(),
         address: server.address.to_string(),
-    }
-}
-
-fn peer_audio(audio: PeerAudio) -> wire::PeerAudio {
-    match audio {
-        PeerAudio::Absent => wire::PeerAudio::Absent,
-        PeerAudio::Paused => wire::PeerAudio::Paused,
-        PeerAudio::Intermittent => wire::PeerAudio::Intermittent,
-        PeerAudio::Steady => wire::PeerAudio::Steady,
     }
 }
 

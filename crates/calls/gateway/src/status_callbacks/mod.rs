@@ -14,6 +14,8 @@ use crate::services::Services;
 use crate::timeline::SpokenWords;
 
 /// Sends the status callbacks of one call. They need the caller's words, which an error page of the application may repeat.
+///
+/// It is not saved, because each callback is made from the call's record.
 #[derive(Default)]
 pub(crate) struct StatusCallbacks {
     last: Option<StatusEvent>,

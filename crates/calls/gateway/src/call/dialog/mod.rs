@@ -142,7 +142,7 @@ impl LiveCall {
         };
         self.peer
             .follow_phone(self.side.dialog(), self.failover.is_resuming());
-        next_hop::apply_tls_name(self, cx.node());
+        next_hop::apply_tls_name(&mut self.side, cx.node());
         let Some(dialog) = self.side.dialog().cloned() else {
             return;
         };

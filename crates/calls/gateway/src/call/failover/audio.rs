@@ -12,9 +12,11 @@ use tandem_failover_io::{
 use tandem_model::{CallId, ReasonCode};
 use tandem_sip_proto::{ALLOW, DialogRequest, Message, Method};
 use tandem_telemetry::instruments;
+use tandem_wire::internal as wire;
 
 use crate::call::media::CallMedia;
 use crate::call::{CallContext, LiveCall};
+use crate::saved_call::SavedParts;
 use crate::services::Services;
 
 /// How a call has come to this process.
@@ -43,13 +45,36 @@ struct MoveCheck {
 }
 
 impl PeerMedia {
-    /// For a call that is restored from its copy.
-    pub(super) fn resumed(before: PeerAudio) -> Self {
+    pub(super) fn restore(saved: &SavedParts) -> Self {
+        let before = match saved.peer_audio() {
+            wire::PeerAudio::Absent => PeerAudio::Absent,
+            wire::PeerAudio::Paused => PeerAudio::Paused,
+            // A gateway of release 0.2.0 sends on during a hand-over, so its calls need the further offers most. But nothing is
+            // known of their audio, so none of them may be ended for its silence.
+            wire::PeerAudio::Intermittent | wire::PeerAudio::Unspecified => PeerAudio::Intermittent,
+            wire::PeerAudio::Steady => PeerAudio::Steady,
+        };
         Self {
             history: MediaHistory::resumed(before),
             before,
             check: None,
         }
+    }
+
+    pub(super) fn save(&self, media: &CallMedia, saved: &mut SavedParts) {
+        let audio = self.awaited().unwrap_or(self.history.peer_audio());
+        saved.set_peer_audio(match audio {
+            _ if !media.is_two_way() => wire::PeerAudio::Absent,
+            PeerAudio::Absent => wire::PeerAudio::Absent,
+            PeerAudio::Paused => wire::PeerAudio::Paused,
+            PeerAudio::Intermittent => wire::PeerAudio::Intermittent,
+            PeerAudio::Steady => wire::PeerAudio::Steady,
+        });
+    }
+
+    /// Whether the peer was sending to the former process without a pause. Only known until the check begins.
+    pub(super) fn was_steady(&self) -> bool {
+        self.before == PeerAudio::Steady
     }
 
     /// Begins the check, when the peer has accepted this process.
@@ -126,14 +151,6 @@ impl PeerMedia {
     /// Whether the peer has sent audio, and sends none now.
     pub(super) fn is_stalled(&self) -> bool {
         !self.history.is_flowing() && self.history.peer_audio() != PeerAudio::Absent
-    }
-
-    /// The value for the copy of a call.
-    pub(super) fn save(&self, media: &CallMedia) -> PeerAudio {
-        if !media.is_two_way() {
-            return PeerAudio::Absent;
-        }
-        self.awaited().unwrap_or(self.history.peer_audio())
     }
 
     /// `None` unless the call has moved here, and its peer has accepted that.

@@ -136,7 +136,7 @@ pub(super) fn return_to(call: &mut LiveCall, ip: IpAddr, cx: &CallContext<'_>) {
     tracing::debug!(call = %call.id, "a call without audio returns to its floating address");
     dialog.set_flow(flow);
     call.peer.set_flow(flow);
-    next_hop::restore(call, &servers, &tls_names, cx.node());
+    next_hop::restore(&mut call.side, flow, &servers, &tls_names, cx.node());
     call.failover.peer_media.offer_again();
 }
 

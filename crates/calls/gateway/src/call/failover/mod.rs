@@ -63,7 +63,7 @@ use super::session_timer::SessionRefresh;
 use super::{CallContext, LiveCall};
 use crate::command::orders::RoomBridge;
 use crate::command::{FailoverOrder, Order};
-use crate::saved_call::SKIPPED_REQUESTS;
+use crate::saved_call::{SKIPPED_REQUESTS, SavedCall, SavedParts};
 use crate::services::Services;
 use crate::sip::request::IncomingRequest;
 use crate::slot::Slot;
@@ -114,6 +114,34 @@ pub(super) struct CallFailover {
 }
 
 impl CallFailover {
+    /// Takes the room and the participant out of `saved`, until the call enters again.
+    fn restore(
+        saved: &mut SavedCall,
+        copy: CopyState,
+        peer_media: PeerMedia,
+        take_over: TakeOver,
+    ) -> Self {
+        let entry = saved.entry.take();
+        Self {
+            copy,
+            peer_media,
+            has_moved: saved.has_moved,
+            take_over: Some(Box::new(take_over)),
+            bridge: entry
+                .as_ref()
+                .and_then(|entry| RoomBridge::of(&entry.room, &entry.attributes, &saved.record.id))
+                .map(Box::new),
+            entry: entry.map(Box::new),
+            room: saved.room.take(),
+            restrictions: Some(Box::new(std::mem::take(&mut saved.restrictions))),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn save(&self, media: &CallMedia, saved: &mut SavedParts) {
+        self.peer_media.save(media, saved);
+    }
+
     /// Whether the outputs of the call must wait, because it is being handed to another process.
     pub(super) fn is_frozen(&self) -> bool {
         self.dialog_owner != DialogOwner::Own

@@ -25,6 +25,7 @@ use crate::call::peer::CallPeer;
 use crate::call::ringing::bridge;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall};
+use crate::saved_call::SavedCall;
 use crate::services::Services;
 
 /// The contents and the attempts of the re-INVITE.
@@ -37,7 +38,7 @@ pub(super) struct TakeOver {
     session_expires: Option<String>,
     /// When a process last carried the call. The record shows this as its end if it cannot be continued.
     last_carried: Timestamp,
-    /// See [`SavedCall::has_passed_pin`](crate::saved_call::SavedCall::has_passed_pin).
+    /// Whether a caller without a room has dialled the right PIN.
     has_passed_pin: bool,
     /// An end that was ordered meanwhile.
     deferred_end: Option<ReasonCode>,
@@ -53,21 +54,19 @@ enum Step {
 
 impl TakeOver {
     pub(super) fn new(
+        saved: &SavedCall,
         attempts: Resumption,
         address_check: Option<AddressCheck>,
-        session: SavedSession,
-        session_expires: Option<String>,
         last_carried: Timestamp,
-        has_passed_pin: bool,
     ) -> Self {
         Self {
             attempts,
             address_check,
             search: PhoneSearch::default(),
-            session,
-            session_expires,
+            session: saved.session.clone(),
+            session_expires: saved.parts.session_expires.clone(),
             last_carried,
-            has_passed_pin,
+            has_passed_pin: saved.parts.has_passed_pin,
             deferred_end: None,
         }
     }

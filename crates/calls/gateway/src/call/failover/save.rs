@@ -4,28 +4,17 @@
 //! is needed to end it. `tandem-failover-io` keeps it as the call's *copy*. Changes are normally collected for a
 //! moment and saved by `save_due`; `save_now` does not wait.
 
-use std::sync::Arc;
-use std::time::Instant;
-
 use bytes::Bytes;
-use tandem_call::Call;
-use tandem_call_log::{CallRecord, CallState};
-use tandem_dispatch::Entry;
+use tandem_call_log::CallState;
 use tandem_model::CallId;
 use tandem_outbound::{CallChange, SaveOutcome};
-use tandem_rooms::{Restrictions, SavedParticipant, SavedRoom};
 use tandem_rtp_proto::Trust;
 use tandem_sip_proto::{Endpoint, Flow};
 
 use super::{floating_port, is_established};
 use crate::call::node::LocalNode;
-use crate::call::options::CallProfile;
-use crate::call::room::RoomParticipant;
-use crate::call::room::entry::first_entry;
 use crate::call::{CallContext, LiveCall, Side, next_hop};
-use crate::phone_route::PhoneRoute;
-use crate::saved_call::{RingingCall, SavedCall, outline, to_wire};
-use crate::services::Services;
+use crate::saved_call::{RingingCall, outline, to_wire};
 
 /// Whether a call may have state that its copy lacks.
 pub(super) fn may_have_news(call: &LiveCall) -> bool {
@@ -113,7 +102,7 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     let state = if is_ringing {
         ringing_state(&call.id, &call.side, cx.endpoint, cx.node())
     } else {
-        answered_call(call, cx.node(), cx.now).map(to_wire::call)
+        call.save(cx.node(), cx.now).map(to_wire::call)
     };
     let Some(state) = state else {
         return false;
@@ -172,137 +161,4 @@ fn ringing_state(
         called.or_else(|| caller_host.clone())
     };
     Some(to_wire::ringing(ringing, tls_name))
-}
-
-/// `None` if the call has no agreed media, or its participant was removed.
-fn answered_call(call: &mut LiveCall, node: LocalNode<'_>, now: Instant) -> Option<SavedCall> {
-    let record = node.services.plane.calls().get(&call.id)?;
-    let (entry, restrictions) = if call.participant.exists() {
-        let (entry, restrictions) =
-            current_entry(call.profile(), &call.participant, &record, node)?;
-        (Some(entry), restrictions)
-    } else {
-        (None, Restrictions::default())
-    };
-    // Every field is named, so that a new one does not compile until it is saved or left out on purpose.
-    let LiveCall {
-        state_machine,
-        side,
-        requests,
-        peer,
-        info,
-        media,
-        session,
-        participant,
-        script,
-        failover,
-        began,
-        // The record has these, or they follow from it.
-        id: _,
-        details: _,
-        agent: _,
-        status_callbacks: _,
-        final_status: _,
-        // These follow from the attributes of the participant, and from its room.
-        hold: _,
-        hold_music: _,
-        announcement: _,
-        // Local, and over in seconds. A hand-over waits for a transfer, and passes an end on.
-        dtmf: _,
-        info_keys: _,
-        end_request: _,
-        transfer: _,
-        referral: _,
-        // Local to this process.
-        slot: _,
-        deadline: _,
-        closing: _,
-        is_finished: _,
-        has_panicked: _,
-        trunk_call: _,
-        spans: _,
-    } = call;
-    let dialog = side.dialog()?;
-    let relay = dialog.flow().relay();
-    let (servers, tls_names) = next_hop::save(dialog, node);
-    let dialog = dialog.save();
-    let (request, targets) = match &*side {
-        Side::Inbound(_) => (None, &[][..]),
-        Side::Outbound(outbound) => (Some(outbound.request().clone()), outbound.addresses()),
-    };
-    let mut peer_addresses = [targets, peer.addresses()].concat();
-    peer_addresses.sort_unstable();
-    peer_addresses.dedup();
-    Some(SavedCall {
-        session: media.session().save(media.local())?,
-        has_passed_pin: entry.is_none()
-            && matches!(state_machine, Call::Inbound(inbound) if inbound.has_passed_pin()),
-        entry,
-        restrictions,
-        room: current_room(participant, &record, node.services),
-        record,
-        info: info.clone(),
-        dialog,
-        trust: media.trust(),
-        has_moved: failover.has_moved,
-        request,
-        max_duration: state_machine.ends_at() - *began,
-        session_expires: session.expires_value(),
-        servers,
-        tls_names,
-        peer_audio: failover.peer_media.save(media),
-        peer_addresses,
-        phone: peer.phone().map(PhoneRoute::save),
-        relay,
-        has_login: !requests.has_no_login(),
-        script: script.save(now),
-    })
-}
-
-/// `None` outside a room, and in the room of an external server.
-fn current_room(
-    participant: &RoomParticipant,
-    record: &CallRecord,
-    services: &Services,
-) -> Option<Arc<SavedRoom>> {
-    let here = services.rooms.saved(record.room.as_ref()?);
-    match participant {
-        RoomParticipant::Absent => None,
-        // The search for its room may have led a remote participant to this node.
-        RoomParticipant::Remote(handle) => here.or_else(|| handle.saved_room()),
-        RoomParticipant::Local(_) | RoomParticipant::Removed(_) => here,
-    }
-}
-
-/// The call's room and participant as they are now, with its mute and permissions. `None` if the participant was
-/// removed.
-fn current_entry(
-    call: CallProfile<'_>,
-    participant: &RoomParticipant,
-    record: &CallRecord,
-    node: LocalNode<'_>,
-) -> Option<(Entry, Restrictions)> {
-    let saved = match (participant.saved(node.services), participant) {
-        (Some(saved), _) => saved,
-        // An external server reports only the attributes.
-        (None, RoomParticipant::Remote(_)) => {
-            let first = first_entry(call, node)?;
-            SavedParticipant {
-                name: first.name,
-                metadata: first.metadata,
-                ..SavedParticipant::default()
-            }
-        }
-        (None, _) => return None,
-    };
-    // Every call has attributes, so a participant without any has just been removed.
-    let attributes = Some(participant.attributes(node.services)).filter(|all| !all.is_empty())?;
-    let entry = Entry {
-        room: record.room.clone()?,
-        identity: record.identity.clone()?,
-        name: saved.name,
-        metadata: saved.metadata,
-        attributes,
-    };
-    Some((entry, saved.restrictions))
 }

@@ -5,20 +5,77 @@ pub(crate) mod intake;
 pub(super) mod provisional;
 pub(crate) mod routing;
 
+use std::sync::Arc;
+
 use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
-use tandem_dispatch::{PinInput, Verdict};
-use tandem_model::{ReasonCode, attribute};
-use tandem_sip_proto::{ALLOW, Reply, Transport};
+use tandem_dispatch::{BuiltInRule, PinInput, Verdict};
+use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode, attribute};
+use tandem_sip_proto::{ALLOW, Dialog, Flow, Reply, Transport};
 use tandem_telemetry::spans;
 
+use self::routing::CallRouting;
 use super::media::{CallMedia, trace};
+use super::node::LocalNode;
 use super::options::CallProfile;
 use super::spans::note_decision;
-use super::{CallContext, LiveCall, Side};
+use super::{CallContext, Inbound, LiveCall, Side};
 use crate::record;
+use crate::saved_call::SavedCall;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::sip::{SUPPORTED, headers};
+
+impl Inbound {
+    /// The state of a call that another process has answered, with its trunk and rule as they are now. `None` if its
+    /// record has no verdict.
+    pub(super) fn restore(
+        saved: &SavedCall,
+        dialog: Dialog,
+        flow: Flow,
+        node: LocalNode<'_>,
+    ) -> Option<Self> {
+        let plane = &node.services.plane;
+        let catalog = plane.catalog_of(saved.record.id.project());
+        let verdict = saved.record.verdict.as_ref()?;
+        let trunk = verdict
+            .trunk
+            .as_ref()
+            .and_then(|id| catalog.inbound_trunk(id));
+        let rule = verdict.rule.as_ref().and_then(|id| {
+            catalog
+                .dispatch_rule(id)
+                .or_else(|| Some(BuiltInRule::of(id.as_str())?.rule()))
+        });
+        let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
+        let mut rule = rule.map_or_else(blank_rule, |rule| plane.vault().open_rule(rule));
+        let answer = &saved.info.route_answer;
+        // The routing callback of a rule is asked after that rule's PIN, so it has yet to be asked.
+        let routing = if saved.parts.has_passed_pin && answer.is_empty() {
+            CallRouting::default()
+        } else {
+            CallRouting::resume(&mut rule, answer, &saved.record.id)
+        };
+        Some(Self {
+            dialog: dialog.with_host_name(node.config.host_name(options, flow)),
+            invite: None,
+            reliable: None,
+            trunk: trunk.cloned(),
+            rule,
+            routing,
+            early: None,
+            pending_join: None,
+        })
+    }
+}
+
+/// Stands in for a rule that was deleted during the call. Room, participant and codecs come from the saved state.
+fn blank_rule() -> Arc<DispatchRule> {
+    // A built-in rule has no settings, and only its id gives it a meaning.
+    let mut rule = DispatchRule::clone(BuiltInRule::Account.rule());
+    rule.id = DispatchRuleId::from_random(0);
+    rule.spec.hide_phone_number = true;
+    Arc::new(rule)
+}
 
 impl LiveCall {
     /// Handles PRACK, which acknowledges a 180 (RFC 3262 §3).

@@ -30,6 +30,8 @@ pub(crate) enum DtmfSource {
 const TONE_DELAY: Duration = Duration::from_millis(200);
 
 /// DTMF of one call. Counts a key once, even if the peer sends it in two ways.
+///
+/// It is not saved: the next key shows again how the peer sends them.
 #[derive(Default, Debug)]
 pub(crate) struct DtmfFilter {
     /// How the first signalled key arrived.

@@ -13,7 +13,7 @@ const KEY_DURATION_MS: u16 = 250;
 /// The most keys that wait. Further ones are dropped, as for telephone events.
 const MAX_QUEUED: usize = 2 * DialString::MAX_STEPS;
 
-/// The keys of one call that wait for their INFO.
+/// The keys of one call that wait for their INFO. They are not saved, because they are sent within seconds.
 #[derive(Default)]
 pub(crate) struct InfoKeys {
     queue: VecDeque<char>,

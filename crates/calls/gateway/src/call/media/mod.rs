@@ -16,7 +16,7 @@ use tandem_call::{Liveness, PinPrompt};
 use tandem_call_log::{CallRecord, KeyExchange};
 use tandem_model::{CallId, Dialtone, DtmfMethod, MediaConfig, ProjectId, ReasonCode};
 use tandem_rtp_io::{LegConfig, LegId, Media, PortChange, Reservation, Toward};
-use tandem_rtp_proto::sdp::{AudioStream, Direction, IceRole, PayloadTypes};
+use tandem_rtp_proto::sdp::{AudioStream, Direction, IceRole, PayloadTypes, SavedSession};
 use tandem_rtp_proto::{DialString, Signalling, Trust, sdp};
 use tandem_sip_io::{LookupError, LookupResult};
 use tandem_sip_proto::locate::Destination;
@@ -26,6 +26,7 @@ use super::node::LocalNode;
 use super::options::CallProfile;
 use crate::command::CallCommand;
 use crate::leg_admission::EmergencyPermit;
+use crate::saved_call::SavedCall;
 use crate::services::Services;
 use crate::slot::Slot;
 
@@ -114,6 +115,22 @@ impl CallMedia {
             media.first_offer = media.offer();
         }
         media
+    }
+
+    /// The media of a call that another process had. It has no stream until its peer has accepted this process. Without
+    /// a `reservation` it gets no leg, and the call ends with a BYE.
+    pub(super) fn restore(saved: &SavedCall, reservation: Option<Reservation>, flow: Flow) -> Self {
+        let session = sdp::Session::new(saved.session.policy.clone(), saved.session.seed.clone());
+        let local = reservation
+            .as_ref()
+            .map_or(flow.local, Reservation::address);
+        let project = saved.record.id.project();
+        Self::new(project, session, reservation, local, saved.trust)
+    }
+
+    /// `None` without an agreed stream.
+    pub(super) fn save(&self) -> Option<SavedSession> {
+        self.session.save(self.local)
     }
 
     pub(crate) fn with_emergency_permit(mut self, permit: Option<EmergencyPermit>) -> Self {

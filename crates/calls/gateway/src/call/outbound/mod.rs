@@ -102,7 +102,7 @@ impl Outbound {
     }
 
     /// The state of an answered call that another process has placed.
-    pub(super) fn resumed(request: OutboundRequest, dialog: Dialog, resolver: Resolver) -> Self {
+    pub(super) fn restore(request: OutboundRequest, dialog: Dialog, resolver: Resolver) -> Self {
         Self {
             request,
             requester: Requester::none(Span::none()),

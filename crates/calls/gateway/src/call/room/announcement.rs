@@ -13,7 +13,7 @@ const RECORDER_TIMEOUT: Duration = Duration::from_secs(2);
 /// The time after the announcement's last sample is due. A busy media thread plays it later.
 const PLAYOUT_MARGIN: Duration = Duration::from_millis(200);
 
-/// Decides how long a participant has [`attribute::ANNOUNCEMENT_PENDING`].
+/// Decides how long a participant has [`attribute::ANNOUNCEMENT_PENDING`]. It is not saved, and follows from that attribute.
 #[derive(Clone, Copy, Default)]
 pub(crate) enum Announcement {
     #[default]

@@ -9,15 +9,21 @@ pub(super) mod move_room;
 pub(super) mod rpc;
 mod suffix;
 
+use std::sync::Arc;
+
+use tandem_call_log::CallRecord;
+use tandem_dispatch::Entry;
 use tandem_model::{Attributes, CallId, ParticipantSid, ReasonCode, attribute};
 use tandem_rooms::{
-    Data, Departure, Key, ParticipantHandle, RelayedAudio, RemoteParticipant, SavedParticipant,
+    Data, Departure, Key, ParticipantHandle, RelayedAudio, RemoteParticipant, Restrictions,
+    SavedParticipant, SavedRoom,
 };
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::reason_phrase;
 
 use super::Side;
 use super::media::CallMedia;
+use super::node::LocalNode;
 use super::options::CallProfile;
 use crate::call_info::CallInfo;
 use crate::services::Services;
@@ -75,6 +81,53 @@ impl RoomParticipant {
             Self::Local(handle) => services.rooms.saved_participant(handle),
             Self::Remote(handle) => handle.saved(),
             Self::Absent | Self::Removed(_) => None,
+        }
+    }
+
+    /// The room and the participant as they are now, with its mute and permissions. `None` if it was removed.
+    pub(super) fn save(
+        &self,
+        call: CallProfile<'_>,
+        record: &CallRecord,
+        node: LocalNode<'_>,
+    ) -> Option<(Entry, Restrictions)> {
+        let saved = match (self.saved(node.services), self) {
+            (Some(saved), _) => saved,
+            // An external server reports only the attributes.
+            (None, RoomParticipant::Remote(_)) => {
+                let first = entry::first_entry(call, node)?;
+                SavedParticipant {
+                    name: first.name,
+                    metadata: first.metadata,
+                    ..SavedParticipant::default()
+                }
+            }
+            (None, _) => return None,
+        };
+        // Every call has attributes, so a participant without any has just been removed.
+        let attributes = Some(self.attributes(node.services)).filter(|all| !all.is_empty())?;
+        let entry = Entry {
+            room: record.room.clone()?,
+            identity: record.identity.clone()?,
+            name: saved.name,
+            metadata: saved.metadata,
+            attributes,
+        };
+        Some((entry, saved.restrictions))
+    }
+
+    /// `None` outside a room, and in the room of an external server.
+    pub(super) fn save_room(
+        &self,
+        record: &CallRecord,
+        services: &Services,
+    ) -> Option<Arc<SavedRoom>> {
+        let here = services.rooms.saved(record.room.as_ref()?);
+        match self {
+            Self::Absent => None,
+            // The search for its room may have led a remote participant to this node.
+            Self::Remote(handle) => here.or_else(|| handle.saved_room()),
+            Self::Local(_) | Self::Removed(_) => here,
         }
     }
 

@@ -45,7 +45,7 @@ impl PhoneMethod {
     }
 }
 
-/// The request of a participant to end the call.
+/// The request of a participant to end the call. It is not saved, because the end follows at once.
 #[derive(Default)]
 pub(crate) struct EndRequest {
     /// Header fields for the message that ends the call; `None` until a participant requests the end.

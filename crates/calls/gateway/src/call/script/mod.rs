@@ -90,7 +90,7 @@ struct Running {
 
 impl CallScript {
     /// The script of a call that another process has answered. `has_begun` if the call's rule must not be read again.
-    pub(super) fn resumed(saved: Option<SavedScript>, has_begun: bool) -> Self {
+    pub(super) fn restore(saved: Option<SavedScript>, has_begun: bool) -> Self {
         let words = if saved.as_ref().is_some_and(|saved| saved.has_listened) {
             OnceLock::from(SpokenWords::unknown())
         } else {

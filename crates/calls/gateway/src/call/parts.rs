@@ -1,0 +1,288 @@
+//! The functions that go through all parts of a call: to create them, to save and restore them, and to run their timers.
+//!
+//! A part has one line in each, and does the work in its own module. `new`, `restore` and `save` name every field of
+//! [`LiveCall`] without `..`, so a new part does not compile until it is saved, or left out on purpose. A part that is
+//! left out says why where it is defined.
+
+use std::mem::take;
+use std::time::Instant;
+
+use tandem_call::{Call, Input};
+use tandem_model::attribute;
+use tandem_rooms::Restrictions;
+use tandem_rtp_io::Media;
+use tandem_sip_proto::DialogClient;
+use tandem_tasks::fail_point;
+use tandem_telemetry::instruments::TrunkSeries;
+
+use super::media::info_keys::InfoStep;
+use super::session_timer::SessionStep;
+use super::{
+    AgentMonitor, Announcement, CallContext, CallFailover, CallHold, CallPeer, CallScript,
+    CallSpans, DetailsWriter, DtmfFilter, EndRequest, HoldMusic, IncomingTransfer, InfoKeys,
+    LiveCall, LocalNode, NewCall, OutgoingTransfer, RestoredCall, RoomParticipant, SessionRefresh,
+    Side, StatusCallbacks, script,
+};
+use crate::login::outbound_login;
+use crate::saved_call::{SavedCall, SavedParts};
+use crate::services::Services;
+use crate::slot::Slot;
+use crate::token::Token;
+
+impl LiveCall {
+    pub(super) fn new(slot: Slot, call: NewCall) -> Self {
+        Self {
+            id: call.id,
+            slot,
+            state_machine: call.state_machine,
+            trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
+            side: call.side,
+            requests: DialogClient::new(Token::Call(slot).pack(), None, rand::random()),
+            peer: CallPeer::new(call.flow),
+            info: call.info,
+            media: call.media,
+            dtmf: DtmfFilter::default(),
+            info_keys: InfoKeys::default(),
+            session: call.session,
+            participant: RoomParticipant::Absent,
+            agent: AgentMonitor::default(),
+            hold: CallHold::default(),
+            hold_music: HoldMusic::default(),
+            announcement: Announcement::default(),
+            end_request: EndRequest::default(),
+            script: CallScript::default(),
+            transfer: OutgoingTransfer::default(),
+            referral: IncomingTransfer::default(),
+            failover: CallFailover::default(),
+            details: DetailsWriter::new(),
+            status_callbacks: StatusCallbacks::default(),
+            began: call.began,
+            deadline: None,
+            final_status: 0,
+            closing: None,
+            is_finished: false,
+            has_panicked: false,
+            spans: call.spans,
+        }
+    }
+
+    /// The call of another process. Its parts take their state out of `saved`, and leave the record there.
+    pub(super) fn restore(
+        slot: Slot,
+        mut call: RestoredCall,
+        saved: &mut SavedCall,
+        node: LocalNode<'_>,
+    ) -> Self {
+        let id = saved.record.id.clone();
+        let info = take(&mut saved.info);
+        // A caller in a room has already begun the script of its rule, and the rule may have been changed since.
+        let has_begun_script = saved.request.is_none() && call.failover.is_reentering();
+        Self {
+            peer: CallPeer::restore(
+                &saved.peer,
+                call.flow,
+                &mut call.side,
+                &info,
+                id.project(),
+                node,
+            ),
+            id,
+            slot,
+            state_machine: call.state_machine,
+            trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
+            side: call.side,
+            requests: restore_requests(slot, saved, node.services),
+            info,
+            media: call.media,
+            dtmf: DtmfFilter::default(),
+            info_keys: InfoKeys::default(),
+            // These two wait in `failover` until the peer has accepted this process.
+            session: SessionRefresh::default(),
+            participant: RoomParticipant::Absent,
+            agent: AgentMonitor::default(),
+            hold: CallHold::default(),
+            hold_music: HoldMusic::default(),
+            announcement: Announcement::default(),
+            end_request: EndRequest::default(),
+            script: CallScript::restore(saved.script.take(), has_begun_script),
+            transfer: OutgoingTransfer::default(),
+            referral: IncomingTransfer::default(),
+            failover: call.failover,
+            details: DetailsWriter::restore(&saved.record),
+            status_callbacks: StatusCallbacks::default(),
+            began: call.began,
+            deadline: None,
+            final_status: 200,
+            closing: None,
+            is_finished: false,
+            has_panicked: false,
+            spans: CallSpans::restore(&saved.record),
+        }
+    }
+
+    /// The state of an answered call. `None` if it has no agreed media, or its participant was removed.
+    pub(super) fn save(&mut self, node: LocalNode<'_>, now: Instant) -> Option<SavedCall> {
+        let record = node.services.plane.calls().get(&self.id)?;
+        let (entry, restrictions) = if self.participant.exists() {
+            let (entry, restrictions) = self.participant.save(self.profile(), &record, node)?;
+            (Some(entry), restrictions)
+        } else {
+            (None, Restrictions::default())
+        };
+        let Self {
+            state_machine,
+            side,
+            requests,
+            peer,
+            info,
+            media,
+            session,
+            participant,
+            script,
+            failover,
+            began,
+            // The record has these, or they follow from it.
+            id: _,
+            details: _,
+            agent: _,
+            status_callbacks: _,
+            final_status: _,
+            // These follow from the attributes of the participant, and from its room.
+            hold: _,
+            hold_music: _,
+            announcement: _,
+            // Local, and over in seconds. A hand-over waits for a transfer, and passes an end on.
+            dtmf: _,
+            info_keys: _,
+            end_request: _,
+            transfer: _,
+            referral: _,
+            // Local to this process.
+            slot: _,
+            deadline: _,
+            closing: _,
+            is_finished: _,
+            has_panicked: _,
+            trunk_call: _,
+            spans: _,
+        } = self;
+        let mut parts = SavedParts {
+            has_login: !requests.has_no_login(),
+            has_passed_pin: entry.is_none()
+                && matches!(state_machine, Call::Inbound(inbound) if inbound.has_passed_pin()),
+            ..SavedParts::default()
+        };
+        session.save(&mut parts);
+        failover.save(media, &mut parts);
+        Some(SavedCall {
+            dialog: side.dialog()?.save(),
+            peer: peer.save(side, node)?,
+            request: match side {
+                Side::Inbound(_) => None,
+                Side::Outbound(outbound) => Some(outbound.request().clone()),
+            },
+            session: media.save()?,
+            trust: media.trust(),
+            entry,
+            restrictions,
+            room: participant.save_room(&record, node.services),
+            record,
+            info: info.clone(),
+            has_moved: failover.has_moved(),
+            max_duration: state_machine.ends_at() - *began,
+            script: script.save(now),
+            parts,
+        })
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        let of_invite = match &self.side {
+            Side::Inbound(inbound) => inbound.poll_timeout(),
+            Side::Outbound(outbound) => outbound.poll_timeout(),
+        };
+        [
+            self.state_machine.poll_timeout(),
+            of_invite,
+            self.transfer.poll_timeout(),
+            self.session.poll_timeout(),
+            self.media.poll_timeout(),
+            self.info_keys.poll_timeout(),
+            self.failover.poll_timeout(),
+            self.announcement.poll_timeout(),
+            self.hold_music.poll_timeout(),
+            self.agent.poll_timeout(),
+            self.script.poll_timeout().filter(|_| script::may_run(self)),
+        ]
+        .into_iter()
+        .flatten()
+        .min()
+    }
+
+    /// Asks every part, because the table keeps only the earliest deadline of a call.
+    pub(crate) fn handle_timeout(&mut self, cx: &mut CallContext<'_>) {
+        // The table has already removed the deadline that was due. `drive` sets the next one.
+        self.deadline = None;
+        fail_point("timer", &self.id);
+        self.state_machine.handle_timeout(cx.now);
+        if self.hold_music.handle_timeout(cx.now) {
+            self.media.with_leg(cx.services, Media::await_speech);
+        }
+        if self.announcement.handle_timeout(cx.now) {
+            self.participant
+                .set_attributes(&[(attribute::ANNOUNCEMENT_PENDING, "")], cx.services);
+        }
+        self.agent
+            .handle_timeout(&self.id, self.slot, cx.node(), cx.now);
+        match &mut self.side {
+            Side::Inbound(inbound) => {
+                let timed_out = inbound.handle_timeout(self.peer.flow(), cx.endpoint, cx.now);
+                self.handle_inputs(timed_out, cx.now);
+            }
+            Side::Outbound(outbound) => outbound.handle_timeout(cx.endpoint, cx.now),
+        }
+        let transferred = self
+            .transfer
+            .handle_timeout(&self.media, cx.services, cx.now);
+        self.handle_inputs(transferred, cx.now);
+        match self
+            .session
+            .handle_timeout(&self.id, &mut self.media, cx.now)
+        {
+            None => {}
+            Some(SessionStep::End(input)) => self.handle_input(input, cx.now),
+            Some(SessionStep::Refresh(request)) => {
+                let is_sent = self.ask(request, cx.endpoint, cx.now);
+                if !is_sent {
+                    self.session
+                        .handle_unsent(&self.id, &mut self.media, cx.now);
+                }
+            }
+        }
+        match self.info_keys.handle_timeout(cx.now) {
+            None => {}
+            Some(InfoStep::Done) => self.handle_input(Input::DtmfSent, cx.now),
+            Some(InfoStep::Send(info)) => {
+                let is_sent = self.ask(info, cx.endpoint, cx.now);
+                if !is_sent {
+                    tracing::debug!(call = %self.id, "a key is lost, because the peer answers no requests");
+                }
+            }
+        }
+        if self.media.liveness_mut().handle_timeout(cx.now) {
+            self.handle_input(Input::MediaTimedOut, cx.now);
+        }
+        self.drive(cx);
+    }
+}
+
+/// The target of a redirection has never had the credentials of the outbound trunk, and does not get them now.
+fn restore_requests(slot: Slot, saved: &SavedCall, services: &Services) -> DialogClient {
+    let mut requests = DialogClient::new(Token::Call(slot).pack(), None, rand::random());
+    if saved.parts.has_login
+        && let Some(request) = &saved.request
+        && let Ok(Some(login)) = outbound_login(request, services.plane.vault())
+    {
+        requests.log_in(login);
+    }
+    requests
+}
