@@ -12,7 +12,9 @@ use std::time::Instant;
 
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
-use tandem_model::{DtmfMethod, ProjectId, ReasonCode, SpeechEvent, StatusEvent, attribute};
+use tandem_model::{
+    AnsweredBy, DtmfMethod, ProjectId, ReasonCode, SpeechEvent, StatusEvent, attribute,
+};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::LegReport;
 use tandem_rtp_proto::sdp::AudioStream;
@@ -102,7 +104,7 @@ impl LiveCall {
     /// Carries out one action of the script. Returns the resulting input.
     #[expect(
         clippy::wildcard_enum_match_arm,
-        reason = "`script::carry_out` names every action"
+        reason = "`ScriptRunner::carry_out` names every action"
     )]
     fn carry_out_action(&mut self, action: Action, cx: &mut CallContext<'_>) -> Option<Input> {
         fail_point("script", &self.id);
@@ -112,9 +114,24 @@ impl LiveCall {
             Action::Ringback(rings) => ringing::dial::set_ringback(self, rings, cx),
             Action::JoinConference(name, role) => conference::join(self, &name, role, cx),
             Action::LeaveConference => conference::leave(self, cx),
-            own => return script::carry_out(self, own, cx),
+            Action::SendKeys(keys) => self.send_keys(&keys, cx),
+            Action::Screen(is_screened) => self.screen(is_screened, cx.services),
+            Action::Attend(is_attended) => {
+                self.hold.set_attended(is_attended);
+                return Some(Input::SuspendWait(is_attended));
+            }
+            own => return self.script_runner(cx.node(), cx.now).carry_out(own),
         }
         None
+    }
+
+    fn screen(&mut self, is_screened: bool, services: &Services) {
+        tracing::debug!(call = %self.id, is_screened, "the screening of a callee begins or ends");
+        self.hold.set_screened(is_screened);
+        if !is_screened {
+            self.participant
+                .set_attributes(&[(attribute::ACCEPTED, "true")], services);
+        }
     }
 
     /// Follows up on whatever an event may have changed, so that no handler has to remember it.
@@ -246,11 +263,11 @@ impl LiveCall {
             }
             Output::StartEarly => {
                 self.media.start_early(cx.services);
-                early_media::begin(self, cx.services);
+                early_media::begin(&self.side, &self.info, &mut self.participant, cx.services);
             }
             Output::Start => {
                 self.media.start_answered(cx.services);
-                early_media::end(self, cx.services);
+                early_media::end(&self.side, &self.info, &mut self.participant, cx.services);
                 self.remember_answer(cx.now, cx.services);
                 cx.ringing
                     .report_connected(self.profile(), self.participant.id().cloned());
@@ -284,8 +301,9 @@ impl LiveCall {
         }
         // Not at the answer: the tones of a PIN must not be recorded.
         if status == CallStatus::Active {
-            if self.details.is_resumed() {
-                machine::resume(self, cx.services);
+            // A take-over has lost the beginning of the greeting, so any result would be a guess.
+            if self.details.is_resumed() && machine::is_pending(self.profile(), cx.services) {
+                machine::report(self, AnsweredBy::Unknown, cx.services);
             }
             recording::begin(self.profile(), cx.node(), cx.siprec);
             if !machine::delays_script(self.profile(), cx.services) {
@@ -384,7 +402,7 @@ impl LiveCall {
         self.report_status(StatusEvent::Answered, services);
         self.details.await_first_word(&self.media, services);
         beep::listen(self.profile(), &self.media, services);
-        machine::listen(self, services);
+        machine::listen(self.profile(), &self.media, services);
     }
 
     /// Releases the resources of an ended call. [`Self::finish`] follows when its media leg has reported its

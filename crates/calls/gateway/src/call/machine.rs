@@ -7,23 +7,22 @@ use tandem_model::{AnsweredBy, attribute};
 
 use super::LiveCall;
 use super::details::since_answer;
+use super::media::CallMedia;
 use super::options::CallProfile;
 use crate::services::Services;
 
 /// Begins the detection of an answered call.
-pub(super) fn listen(call: &LiveCall, services: &Services) {
-    if let Some(policy) = call.profile().machine_policy() {
-        call.media.with_leg(services, |media, leg| {
+pub(super) fn listen(call: CallProfile<'_>, media: &CallMedia, services: &Services) {
+    if let Some(policy) = call.machine_policy() {
+        media.with_leg(services, |media, leg| {
             media.detect_machine(leg, policy.detection)
         });
     }
 }
 
-/// Ends a detection that a take-over has interrupted. The beginning of the greeting is lost, so any result would be a guess.
-pub(super) fn resume(call: &mut LiveCall, services: &Services) {
-    if call.profile().machine_policy().is_some() && result(call.profile(), services).is_none() {
-        report(call, AnsweredBy::Unknown, services);
-    }
+/// Whether the call's request asks for a detection that has no result yet.
+pub(super) fn is_pending(call: CallProfile<'_>, services: &Services) -> bool {
+    call.machine_policy().is_some() && result(call, services).is_none()
 }
 
 /// Whether the call's TwiML must wait for the result.

@@ -60,7 +60,9 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             if let Some(invite) = call.side.received_invite() {
                 cx.calls.unconfirmed().remove(invite);
             }
-            early_media::handle_arrival(call, cx.services);
+            if !call.is_answered() {
+                early_media::handle_arrival(&call.side, &mut call.media, cx.services);
+            }
             call.confirm_by_media(cx);
             failover::handle_source(call, source, cx);
         }

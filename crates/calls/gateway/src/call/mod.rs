@@ -209,6 +209,13 @@ impl Side {
         }
     }
 
+    fn inbound(&mut self) -> Option<&mut Inbound> {
+        match self {
+            Self::Inbound(inbound) => Some(inbound),
+            Self::Outbound(_) => None,
+        }
+    }
+
     /// The dialog, once there is one.
     fn dialog(&mut self) -> Option<&mut Dialog> {
         match self {

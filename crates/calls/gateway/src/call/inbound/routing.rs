@@ -108,7 +108,7 @@ pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
         ..
     }) = policy
     else {
-        return decide(call, None, cx.services);
+        return Some(decide(call.side.inbound()?, &call.id, None, cx.services));
     };
     let timeout = timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
     let timeline = cx.services.timeline(&call.id, call.side.sip_call_id());
@@ -126,14 +126,14 @@ pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
                 step,
                 since: cx.now,
             }));
-            inbound_of(call)?.routing.0 = state;
+            call.side.inbound()?.routing.0 = state;
             report::asked(&call.id, cx.services);
             Some(Input::Routing)
         }
         Err(failure) => {
             step.finish(|step| failure.describe(step));
             report::failed(&call.id, &failure, Duration::ZERO, cx.services);
-            decide(call, None, cx.services)
+            Some(decide(call.side.inbound()?, &call.id, None, cx.services))
         }
     }
 }
@@ -145,8 +145,7 @@ pub(crate) fn handle_response(
     cx: &mut CallContext<'_>,
 ) {
     let project = call.id.project();
-    let is_closing = call.closing.is_some();
-    let Some(inbound) = inbound_of(call).filter(|_| !is_closing) else {
+    let Some(inbound) = call.side.inbound().filter(|_| call.closing.is_none()) else {
         return;
     };
     let Some(Asking { step, since, .. }) = inbound.routing.take_request() else {
@@ -170,9 +169,8 @@ pub(crate) fn handle_response(
             None
         }
     };
-    let input = decide(call, answer, cx.services);
-    call.handle_inputs(input, cx.now);
-    call.drive(cx);
+    let input = decide(inbound, &call.id, answer, cx.services);
+    call.feed(input, cx);
 }
 
 /// Changes the rule by the response, and returns the answer with its bytes. A failure leaves the rule as it is.
@@ -192,10 +190,12 @@ fn follow(
 }
 
 /// Chooses the agent, and returns the next step. The call's rule has the changes of the answer already.
-fn decide(call: &mut LiveCall, answer: Option<Answer>, services: &Services) -> Option<Input> {
-    let Side::Inbound(inbound) = &mut call.side else {
-        return None;
-    };
+fn decide(
+    inbound: &mut Inbound,
+    call: &CallId,
+    answer: Option<Answer>,
+    services: &Services,
+) -> Input {
     let answer = answer.unwrap_or_default();
     inbound.routing.0 = State::Decided;
     let policy = inbound.rule.spec.attributes.routing_policy();
@@ -209,16 +209,9 @@ fn decide(call: &mut LiveCall, answer: Option<Answer>, services: &Services) -> O
     } else {
         RouteOutcome::Enter
     };
-    inbound.rule = derive::with_chosen_agent(Arc::clone(&inbound.rule), &call.id);
-    services.plane.calls().update(&call.id, |record| {
+    inbound.rule = derive::with_chosen_agent(Arc::clone(&inbound.rule), call);
+    services.plane.calls().update(call, |record| {
         record::follow_rule(&mut record.details, &inbound.rule);
     });
-    Some(Input::Routed(outcome))
-}
-
-fn inbound_of(call: &mut LiveCall) -> Option<&mut Inbound> {
-    match &mut call.side {
-        Side::Inbound(inbound) => Some(inbound),
-        Side::Outbound(_) => None,
-    }
+    Input::Routed(outcome)
 }

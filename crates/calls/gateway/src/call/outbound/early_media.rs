@@ -5,63 +5,73 @@
 //! all but one have left it, the room hangs up the last.
 
 use tandem_model::{Dialtone, attribute};
+use tandem_sip_proto::Flow;
 
-use crate::call::{LiveCall, Side};
+use super::Outbound;
+use crate::call::Side;
+use crate::call::media::CallMedia;
+use crate::call::room::RoomParticipant;
+use crate::call_info::CallInfo;
 use crate::services::Services;
 
 /// Has the room tell the caller that early media has begun.
-pub(in crate::call) fn begin(call: &mut LiveCall, services: &Services) {
-    if let Some(bridge) = future_bridge(call) {
-        call.participant
-            .set_attributes(&[(attribute::EARLY_MEDIA_FOR, &bridge)], services);
+pub(in crate::call) fn begin(
+    side: &Side,
+    info: &CallInfo,
+    participant: &mut RoomParticipant,
+    services: &Services,
+) {
+    if let Some(bridge) = future_bridge(side, info) {
+        participant.set_attributes(&[(attribute::EARLY_MEDIA_FOR, bridge)], services);
     }
 }
 
 /// Handles a 180 without SDP. A phone that has had our 183 no longer plays its own ringback.
-pub(super) fn handle_ringing(call: &LiveCall, services: &Services) {
-    if let Some(tone) = ringback(call) {
-        call.media.resume_ringback(tone, services);
+pub(super) fn handle_ringing(side: &Side, media: &CallMedia, services: &Services) {
+    if let Side::Outbound(outbound) = side
+        && let Some(tone) = ringback(outbound)
+    {
+        media.resume_ringback(tone, services);
     }
 }
 
 /// Ends the early media of a trunk that has failed, if it has sent any.
-pub(super) fn abandon(call: &mut LiveCall, services: &Services) {
-    let tone = ringback(call);
-    call.media
-        .leave_early_media(tone, call.peer.flow(), services);
+pub(super) fn abandon(outbound: &Outbound, media: &mut CallMedia, flow: Flow, services: &Services) {
+    media.leave_early_media(ringback(outbound), flow, services);
 }
 
-fn ringback(call: &LiveCall) -> Option<Dialtone> {
-    let Side::Outbound(outbound) = &call.side else {
-        return None;
-    };
+fn ringback(outbound: &Outbound) -> Option<Dialtone> {
     let request = &outbound.request;
     let for_phone = request.rings_in_room().then_some(Dialtone::Etsi);
     request.participant.dialtone.or(for_phone)
 }
 
-/// Handles the first packets from a source of the peer.
-pub(in crate::call) fn handle_arrival(call: &mut LiveCall, services: &Services) {
-    let is_early = matches!(call.side, Side::Outbound(_)) && !call.is_answered();
-    if is_early && call.media.stream().is_some() {
-        call.media.note_early_arrival(services);
+/// Handles the first packets from a source of a peer that has not answered.
+pub(in crate::call) fn handle_arrival(side: &Side, media: &mut CallMedia, services: &Services) {
+    if matches!(side, Side::Outbound(_)) && media.stream().is_some() {
+        media.note_early_arrival(services);
     }
 }
 
 /// Puts a callee that has answered into the bridge of its caller.
-pub(in crate::call) fn end(call: &mut LiveCall, services: &Services) {
-    if let Some(bridge) = future_bridge(call) {
+pub(in crate::call) fn end(
+    side: &Side,
+    info: &CallInfo,
+    participant: &mut RoomParticipant,
+    services: &Services,
+) {
+    if let Some(bridge) = future_bridge(side, info) {
         let changes = [
             (attribute::EARLY_MEDIA_FOR, ""),
-            (attribute::BRIDGE_ID, &bridge),
+            (attribute::BRIDGE_ID, bridge),
         ];
-        call.participant.set_attributes(&changes, services);
+        participant.set_attributes(&changes, services);
     }
 }
 
-fn future_bridge(call: &LiveCall) -> Option<Box<str>> {
-    match &call.side {
-        Side::Outbound(outbound) if outbound.request.rings_in_room() => call.info.bridge.clone(),
+fn future_bridge<'a>(side: &Side, info: &'a CallInfo) -> Option<&'a str> {
+    match side {
+        Side::Outbound(outbound) if outbound.request.rings_in_room() => info.bridge.as_deref(),
         Side::Outbound(_) | Side::Inbound(_) => None,
     }
 }

@@ -14,6 +14,7 @@ use tandem_sip_proto::{
 };
 
 use super::{Outbound, Stage, early_media};
+use crate::call::node::LocalNode;
 use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side};
@@ -63,7 +64,7 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             let input = apply_answer(call, *answered, &tried, cx.now, cx.services);
             // An answer with unusable SDP is hung up, so the referrer must not take it for a success.
             if input == Input::Answered {
-                complete_transfer(call, cx);
+                complete_transfer(&mut call.side, cx.node());
                 return Some(vec![input]);
             }
             (vec![input], 488)
@@ -86,11 +87,11 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
 }
 
 /// Reports the answer of a call to the peer that has requested it by REFER.
-pub(in crate::call) fn complete_transfer(call: &mut LiveCall, cx: &CallContext<'_>) {
-    if let Side::Outbound(outbound) = &mut call.side
+pub(in crate::call) fn complete_transfer(side: &mut Side, node: LocalNode<'_>) {
+    if let Side::Outbound(outbound) = side
         && let Some(referrer) = outbound.referrer.take()
     {
-        ReferOutcome::ANSWERED.post(referrer, cx.command_sender);
+        ReferOutcome::ANSWERED.post(referrer, node.command_sender);
     }
 }
 
@@ -161,7 +162,7 @@ fn apply_refusal(
     if let Some(failure) = failure
         && outbound.seek_trunk(outbound.request.clone(), failure, call.slot, cx.node())
     {
-        early_media::abandon(call, cx.services);
+        early_media::abandon(outbound, &mut call.media, call.peer.flow(), cx.services);
         return None;
     }
     Some(input)
@@ -175,7 +176,7 @@ fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -
         call.apply_stream(stream, services);
         inputs.push(Input::EarlyMedia);
     } else if message.status() == 180 {
-        early_media::handle_ringing(call, services);
+        early_media::handle_ringing(&call.side, &call.media, services);
     }
     let known = call
         .profile()

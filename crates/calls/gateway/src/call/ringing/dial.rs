@@ -28,7 +28,7 @@ pub(in crate::call) fn begin(
         .iter()
         .all(|_| call.info.count_dial(cx.config.max_dials))
     {
-        script::dial::handle_limit(call);
+        script::dial::handle_limit(&mut call.script);
         return None;
     }
     // Each callee has a bridge of its own, so that the late end of a former one does not concern this one.
@@ -44,7 +44,7 @@ pub(in crate::call) fn begin(
         explain_missing_callee(call, dial, requests.is_empty(), cx);
     }
     if requests.is_empty() {
-        script::dial::handle_failure(call, ReasonCode::DialFailed, cx);
+        script::dial::handle_failure(&mut call.script, &call.id, ReasonCode::DialFailed, cx.now);
         return None;
     }
     // A callee's screening and status callbacks often carry the caller's words.
@@ -77,7 +77,7 @@ pub(in crate::call) fn begin(
         .start_unless_looping(call.profile(), steps, Purpose::Dial, cx.node(), cx.now)
     {
         cx.services.notice(&call.id, ReasonCode::LoopDetected);
-        script::dial::handle_failure(call, ReasonCode::LoopDetected, cx);
+        script::dial::handle_failure(&mut call.script, &call.id, ReasonCode::LoopDetected, cx.now);
         return None;
     }
     // Before the answer, the caller's own network plays the ringback.
@@ -110,7 +110,7 @@ fn explain_missing_callee(call: &LiveCall, dial: &Dial, is_alone: bool, cx: &Cal
         ReasonCode::DialFailed
     };
     cx.services.notice(&call.id, notice);
-    script::dial::note_mistake(call, notice, &detail, cx);
+    script::dial::note_mistake(&call.script, call.profile(), notice, &detail, cx.services);
 }
 
 /// Refuses a transfer that cannot be made, before its verbs replace those that serve the caller now.
@@ -168,8 +168,15 @@ pub(super) fn handle_outcome(
 ) {
     set_ringback(call, false, cx);
     match result {
-        Ok(branch) => script::dial::handle_answer(call, branch.id.clone(), cx),
-        Err(error) => script::dial::handle_failure(call, error.reason(), cx),
+        Ok(branch) => script::dial::handle_answer(
+            &mut call.script,
+            branch.id.clone(),
+            call.details.now(),
+            cx.now,
+        ),
+        Err(error) => {
+            script::dial::handle_failure(&mut call.script, &call.id, error.reason(), cx.now)
+        }
     }
     call.feed(Input::SuspendWait(false), cx);
 }

@@ -25,10 +25,14 @@ pub(in crate::call) fn join(
         || room.is_some_and(|room| move_room::for_script(call, room, Some(role), cx).is_ok())
     {
         tracing::debug!(call = %call.id, is_member, "a call joins a conference");
-        conference::follow(call, &call.participant.attributes(cx.services), cx.now);
+        conference::follow(
+            &mut call.script,
+            &call.participant.attributes(cx.services),
+            cx.now,
+        );
     } else {
         tracing::debug!(call = %call.id, "the room of a conference has refused a call");
-        conference::handle_refusal(call, cx.now);
+        conference::handle_refusal(&mut call.script, cx.now);
     }
 }
 

@@ -48,7 +48,7 @@ fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallConte
         call.pass_early_media(cx);
     }
     if state == OtherParty::Accepted {
-        dial::handle_acceptance(call, cx);
+        dial::handle_acceptance(&mut call.script, cx.now);
     }
     call.drive(cx);
 }
@@ -82,7 +82,9 @@ pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>)
     call.hold.take_request(&attributes);
     call.follow_hold(cx);
     call.save_soon(cx.failover, cx.services, cx.now);
-    if conference::follow(call, &attributes, cx.now) || call.hold.reported() != former_hold {
+    if conference::follow(&mut call.script, &attributes, cx.now)
+        || call.hold.reported() != former_hold
+    {
         call.drive(cx);
     }
 }

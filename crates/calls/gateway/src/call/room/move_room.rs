@@ -1,14 +1,19 @@
 //! Moves a participant and its call to another room: for a warm transfer, a fallback, a transfer to an account, or a conference.
 
+use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_model::{ConferenceRole, RoomName, attribute};
+use tandem_model::{CallId, ConferenceRole, RoomName, attribute};
 use tandem_outbound::{MoveError, MoveRequest};
-use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, Replaces, RoomEvent};
+use tandem_rooms::{
+    Cluster, Entering, Join, JoinError, ParticipantKind, RelayedAudio, Replaces, RoomEvent,
+};
 
 use super::announcement::Announcement;
 use super::entry::first_entry;
 use super::{RoomParticipant, relayed_audio};
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
 use crate::call::{CallContext, LiveCall};
 use crate::forwarders::sink;
 
@@ -54,7 +59,8 @@ pub(crate) fn to_room(
     room: RoomName,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
-    change_room(call, own_request(call, room, cx)?, None, cx)?;
+    let request = own_request(call.profile(), room, cx.node())?;
+    change_room(call, request, None, cx)?;
     call.script.handle_move();
     Ok(())
 }
@@ -66,7 +72,7 @@ pub(super) fn for_script(
     role: Option<ConferenceRole>,
     cx: &mut CallContext<'_>,
 ) -> Result<(), MoveError> {
-    let mut request = own_request(call, room, cx)?;
+    let mut request = own_request(call.profile(), room, cx.node())?;
     // Two calls from one number would replace each other.
     if role.is_some() && !request.identity.ends_with(call.id.as_str()) {
         request.identity = format!("{}_{}", request.identity, call.id).into();
@@ -75,12 +81,12 @@ pub(super) fn for_script(
 }
 
 fn own_request(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     room: RoomName,
-    cx: &CallContext<'_>,
+    node: LocalNode<'_>,
 ) -> Result<MoveRequest, MoveError> {
-    let entry = first_entry(call.profile(), cx.node()).ok_or(MoveError::NotEstablished)?;
-    let record = cx.services.plane.calls().get(&call.id);
+    let entry = first_entry(call, node).ok_or(MoveError::NotEstablished)?;
+    let record = node.services.plane.calls().get(call.id);
     let identity = record.and_then(|record| record.identity);
     Ok(MoveRequest {
         call: call.id.clone(),
@@ -106,7 +112,6 @@ fn change_room(
         room: request.room.in_project(call.id.project()),
         ..request
     };
-    let sink = sink(call.slot, cx.command_sender);
     let mut attributes = match &call.participant {
         RoomParticipant::Absent => return Err(MoveError::NotEstablished),
         RoomParticipant::Local(handle) => cx
@@ -145,38 +150,11 @@ fn change_room(
         restrictions: tandem_rooms::Restrictions::default(),
         residency: call.info.residency.clone(),
         replaces: Replaces::Anybody,
-        sink: sink.clone(),
+        sink: sink(call.slot, cx.command_sender),
         at: tandem_telemetry::now(),
     };
-    let participant = match cx
-        .cluster
-        .enter(join, relayed_audio(call.profile(), &call.media))
-    {
-        Entering::Now(Ok(joined)) => {
-            tracing::debug!(
-                call = %call.id,
-                room = %joined.room_sid,
-                participant = %joined.handle.participant,
-                "a call has entered another room"
-            );
-            // This ends the wait of a caller, or begins it again.
-            sink.room_event(if joined.heard {
-                RoomEvent::Heard
-            } else {
-                RoomEvent::Unattended
-            });
-            RoomParticipant::Local(joined.handle)
-        }
-        Entering::Now(Err(JoinError::MetadataLimit(_))) => return Err(MoveError::MetadataLimit),
-        Entering::Now(Err(JoinError::OutsideResidency)) => return Err(MoveError::OutsideRegions),
-        Entering::Now(Err(JoinError::Full { .. } | JoinError::IdentityTaken)) => {
-            return Err(MoveError::Full);
-        }
-        Entering::Later(handle) => {
-            tracing::debug!(call = %call.id, "a call moves to a room of another node");
-            RoomParticipant::Remote(handle)
-        }
-    };
+    let audio = relayed_audio(call.profile(), &call.media);
+    let participant = enter(&call.id, join, audio, cx.cluster)?;
     let mut former = std::mem::replace(&mut call.participant, participant);
     former.part(&call.info, cx.services);
     call.participant.succeed(former, cx.services);
@@ -195,4 +173,40 @@ fn change_room(
     }
     call.save_soon(cx.failover, cx.services, now);
     Ok(())
+}
+
+fn enter(
+    call: &CallId,
+    join: Join,
+    audio: RelayedAudio,
+    cluster: &Cluster,
+) -> Result<RoomParticipant, MoveError> {
+    let sink = Arc::clone(&join.sink);
+    let participant = match cluster.enter(join, audio) {
+        Entering::Now(Ok(joined)) => {
+            tracing::debug!(
+                %call,
+                room = %joined.room_sid,
+                participant = %joined.handle.participant,
+                "a call has entered another room"
+            );
+            // This ends the wait of a caller, or begins it again.
+            sink.room_event(if joined.heard {
+                RoomEvent::Heard
+            } else {
+                RoomEvent::Unattended
+            });
+            RoomParticipant::Local(joined.handle)
+        }
+        Entering::Now(Err(JoinError::MetadataLimit(_))) => return Err(MoveError::MetadataLimit),
+        Entering::Now(Err(JoinError::OutsideResidency)) => return Err(MoveError::OutsideRegions),
+        Entering::Now(Err(JoinError::Full { .. } | JoinError::IdentityTaken)) => {
+            return Err(MoveError::Full);
+        }
+        Entering::Later(handle) => {
+            tracing::debug!(%call, "a call moves to a room of another node");
+            RoomParticipant::Remote(handle)
+        }
+    };
+    Ok(participant)
 }

@@ -5,8 +5,9 @@ use std::time::Instant;
 use tandem_model::{Attributes, CallId, ConferenceEventKind, ConferenceStatus};
 use tandem_twiml::{ConferenceReport, rfc2822};
 
+use super::CallScript;
 use super::application::Application;
-use crate::call::LiveCall;
+
 use crate::callbacks::{CallbackQueue, field};
 
 /// Sends the status callbacks of a call's conferences.
@@ -18,9 +19,12 @@ pub(super) struct ConferenceReporter {
 }
 
 /// Passes the status of the call's conference to its script. Returns whether the attributes have one.
-pub(in crate::call) fn follow(call: &mut LiveCall, attributes: &Attributes, now: Instant) -> bool {
-    let Some((running, status)) = call
-        .script
+pub(in crate::call) fn follow(
+    script: &mut CallScript,
+    attributes: &Attributes,
+    now: Instant,
+) -> bool {
+    let Some((running, status)) = script
         .running
         .as_mut()
         .zip(ConferenceStatus::of(attributes))
@@ -33,8 +37,8 @@ pub(in crate::call) fn follow(call: &mut LiveCall, attributes: &Attributes, now:
 }
 
 /// The room of the conference has refused the call.
-pub(in crate::call) fn handle_refusal(call: &mut LiveCall, now: Instant) {
-    call.script.running().script.handle_conference(None, now);
+pub(in crate::call) fn handle_refusal(script: &mut CallScript, now: Instant) {
+    script.running().script.handle_conference(None, now);
 }
 
 fn sid_of(call: &str) -> String {

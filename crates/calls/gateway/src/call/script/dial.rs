@@ -3,42 +3,47 @@
 //! The *script* runs the TwiML of a call. The caller and the callee of a `<Dial>` are in one *bridge* of their room,
 //! which reports when the other party has left.
 
+use std::time::Instant;
+
 use tandem_call::Input;
-use tandem_model::{ApplicationStep, CallId, ReasonCode, StepError, StepKind};
+use tandem_model::{ApplicationStep, CallId, ReasonCode, StepError, StepKind, Timestamp};
 use tandem_twiml::{DialAnswer, DialOutcome};
 
+use super::CallScript;
+use crate::call::options::CallProfile;
 use crate::call::{CallContext, LiveCall};
+use crate::services::Services;
 
-/// The callee has answered.
-pub(in crate::call) fn handle_answer(call: &mut LiveCall, callee: CallId, cx: &CallContext<'_>) {
-    let answer = DialAnswer {
-        call: callee,
-        at: call.details.now(),
-    };
-    call.script
-        .running()
-        .script
-        .handle_dial_answer(answer, cx.now);
+/// The callee has answered. `at` is by the call's clock.
+pub(in crate::call) fn handle_answer(
+    script: &mut CallScript,
+    callee: CallId,
+    at: Timestamp,
+    now: Instant,
+) {
+    let answer = DialAnswer { call: callee, at };
+    script.running().script.handle_dial_answer(answer, now);
 }
 
 /// The callee has passed its screening. The room tells the callee too, which may have no script.
-pub(in crate::call) fn handle_acceptance(call: &mut LiveCall, cx: &CallContext<'_>) {
-    if let Some(running) = &mut call.script.running {
-        running.script.handle_dial_acceptance(cx.now);
+pub(in crate::call) fn handle_acceptance(script: &mut CallScript, now: Instant) {
+    if let Some(running) = &mut script.running {
+        running.script.handle_dial_acceptance(now);
     }
 }
 
 /// The call has dialled as many numbers as it may.
-pub(in crate::call) fn handle_limit(call: &mut LiveCall) {
-    call.script.running().script.handle_dial_limit();
+pub(in crate::call) fn handle_limit(script: &mut CallScript) {
+    script.running().script.handle_dial_limit();
 }
 
 /// Adds to the call's record and timeline why the `<Dial>` has caused the notice `reason`.
 pub(in crate::call) fn note_mistake(
-    call: &LiveCall,
+    script: &CallScript,
+    call: CallProfile<'_>,
     reason: ReasonCode,
     detail: &str,
-    cx: &CallContext<'_>,
+    services: &Services,
 ) {
     let mut step = ApplicationStep {
         element: "<Dial>".into(),
@@ -46,16 +51,17 @@ pub(in crate::call) fn note_mistake(
         ..ApplicationStep::new(StepKind::Verb)
     };
     step.fail(StepError::Invalid, detail);
-    call.script.timeline(call.profile(), cx.services).add(step);
+    script.timeline(call, services).add(step);
 }
 
 /// The callee cannot be reached.
 pub(in crate::call) fn handle_failure(
-    call: &mut LiveCall,
+    script: &mut CallScript,
+    call: &CallId,
     reason: ReasonCode,
-    cx: &CallContext<'_>,
+    now: Instant,
 ) {
-    finish(call, outcome_of(reason), cx);
+    finish(script, call, outcome_of(reason), now);
 }
 
 /// The other party of the call's bridge has left.
@@ -66,7 +72,7 @@ pub(in crate::call) fn handle_bridge_end(call: &mut LiveCall, cx: &mut CallConte
     }
     if call.script.running().script.is_dialling() {
         // This outcome is that of a callee that has hung up in its screening.
-        finish(call, DialOutcome::NoAnswer, cx);
+        finish(&mut call.script, &call.id, DialOutcome::NoAnswer, cx.now);
         call.drive(cx);
     } else {
         // The call has been transferred since its Dial.
@@ -74,10 +80,9 @@ pub(in crate::call) fn handle_bridge_end(call: &mut LiveCall, cx: &mut CallConte
     }
 }
 
-fn finish(call: &mut LiveCall, outcome: DialOutcome, cx: &CallContext<'_>) {
-    tracing::debug!(call = %call.id, ?outcome, "a Dial is over");
-    let script = &mut call.script.running().script;
-    script.handle_dial_end(outcome, cx.now);
+fn finish(script: &mut CallScript, call: &CallId, outcome: DialOutcome, now: Instant) {
+    tracing::debug!(%call, ?outcome, "a Dial is over");
+    script.running().script.handle_dial_end(outcome, now);
 }
 
 #[expect(

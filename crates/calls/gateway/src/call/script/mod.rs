@@ -22,7 +22,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
 use tandem_audio::Sound;
-use tandem_model::{AllowedDestinations, Digits, ReasonCode, attribute};
+use tandem_model::{AllowedDestinations, AnchoredClock, Digits, ReasonCode, attribute};
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
 use tandem_twiml::{
@@ -31,7 +31,6 @@ use tandem_twiml::{
 };
 use tandem_usage::CallOwner;
 
-pub(super) use self::actions::carry_out;
 use self::application::Application;
 use self::conference::ConferenceReporter;
 use self::conversation::ConversationSocket;
@@ -41,6 +40,7 @@ use self::prompts::Prompter;
 use self::recordings::CallRecordings;
 use self::streams::CallStreams;
 use self::webhook::VoiceWebhook;
+use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::{CallContext, LiveCall, Side};
@@ -325,6 +325,45 @@ impl CallScript {
     }
 }
 
+/// A script with a read-only view of its call: all that it needs to carry out its own actions.
+pub(super) struct ScriptRunner<'a> {
+    script: &'a mut CallScript,
+    call: CallProfile<'a>,
+    media: &'a CallMedia,
+    clock: AnchoredClock,
+    /// Whether another process has answered the call.
+    is_resumed: bool,
+    node: LocalNode<'a>,
+    now: Instant,
+}
+
+impl LiveCall {
+    pub(super) fn script_runner<'a>(
+        &'a mut self,
+        node: LocalNode<'a>,
+        now: Instant,
+    ) -> ScriptRunner<'a> {
+        ScriptRunner {
+            // `profile` would borrow the script too.
+            call: CallProfile {
+                id: &self.id,
+                slot: self.slot,
+                side: &self.side,
+                info: &self.info,
+                flow: self.peer.flow(),
+                is_answered: self.is_answered(),
+                span: self.spans.call(),
+            },
+            script: &mut self.script,
+            media: &self.media,
+            clock: self.details.clock(),
+            is_resumed: self.details.is_resumed(),
+            node,
+            now,
+        }
+    }
+}
+
 /// Whether the script of a call may run now: in its room, and for a callee after the answer.
 pub(super) fn may_run(call: &LiveCall) -> bool {
     let is_reached = call.script.is_active || matches!(call.side, Side::Inbound(_));
@@ -344,7 +383,8 @@ pub(super) fn poll_action(
         call.script.first = FirstDocument::read(call.profile(), call.slot, node);
     }
     if !call.script.first.is_taken() {
-        lend(call, CallScript::begin);
+        let runner = call.script_runner(node, now);
+        runner.script.begin(runner.call);
     }
     let of_change = call.script.running.as_ref()?.owner.as_ref();
     let key = of_change.map_or(call.profile().api_key(), |owner| &owner.key);
@@ -508,7 +548,7 @@ fn narrow(owner: &mut CallOwner, call: CallProfile<'_>) {
 }
 
 /// Sends the last requests of an ended call, and closes its streams and recordings.
-pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &CallContext<'_>) {
     if let Some(running) = &call.script.running {
         running.streams.judge_messages(&call.id, cx.services);
     }
@@ -516,18 +556,10 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
     // A call that goes on at another gateway has not ended for its application.
     if is_stopped && reason != ReasonCode::TakenOver && !call.failover.is_reported_elsewhere() {
         for action in std::mem::take(&mut call.script.running().last_reports) {
-            carry_out(call, action, cx);
+            call.script_runner(cx.node(), cx.now).carry_out(action);
         }
         let recording = call.script.running().recordings.take_result_of_call();
         call.status_callbacks.set_recording(recording);
     }
     call.script.running = None;
-}
-
-/// Runs `work` on the script of a call, with a view of the rest.
-fn lend<T>(call: &mut LiveCall, work: impl FnOnce(&mut CallScript, CallProfile<'_>) -> T) -> T {
-    let mut script = std::mem::take(&mut call.script);
-    let result = work(&mut script, call.profile());
-    call.script = script;
-    result
 }

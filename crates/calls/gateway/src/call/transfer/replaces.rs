@@ -300,7 +300,7 @@ fn replace(
     // The new peer has picked up an outbound call that was still ringing.
     if !was_answered {
         call.final_status = 200;
-        responses::complete_transfer(call, cx);
+        responses::complete_transfer(&mut call.side, cx.node());
         call.handle_input(Input::Answered, cx.now);
     }
     call.drive(cx);
