@@ -3,6 +3,8 @@
 //! [`Call`] is an [`InboundCall`] or an [`OutboundCall`]. Events go in as [`Input`], actions come out as [`Output`].
 //! The state machine has no SIP messages, sockets or clock: `tandem-gateway` turns its outputs into messages, media
 //! and room participants. After every input, drain [`Call::poll_output`] until it returns `None`.
+//!
+//! [`Transfer`] follows a REFER that we send. [`Referral`] and [`PendingTransfer`] follow one that the peer sends.
 
 mod call;
 mod conversation;
@@ -11,6 +13,7 @@ mod inbound;
 mod interface;
 mod liveness;
 mod outbound;
+mod pending_transfer;
 mod pin_entry;
 mod referral;
 mod replaces;
@@ -24,9 +27,10 @@ pub use inbound::{AnswerPolicy, CallConfig, InboundCall};
 pub use interface::{Input, Output, PinCheck, PinPrompt, RingOutcome, RouteOutcome};
 pub use liveness::Liveness;
 pub use outbound::{OutboundCall, OutboundConfig};
+pub use pending_transfer::{PendingStep, PendingTransfer, TransferredParty};
 pub use pin_entry::MAX_PIN_DIGITS;
 pub use referral::{Referral, ReferralStep};
 pub use replaces::{NotReplaced, ReplacesTarget};
 pub use resumption::{Resumption, ResumptionStep};
 pub use tandem_model::CallStatus;
-pub use transfer::{Transfer, TransferInput, TransferOutcome, TransferStep};
+pub use transfer::{Transfer, TransferInput, TransferOutcome, TransferOutput, TransferProgress};

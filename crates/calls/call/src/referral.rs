@@ -1,21 +1,36 @@
-//! The notifier's side of a REFER that a peer has sent.
+//! The notifier's side of a REFER that a peer has sent. That peer is the *referrer*.
+
+use std::time::{Duration, Instant};
+
+/// A phone that sends BYE within this time after a failed transfer has not noticed the failure: it hangs up because its
+/// REFER was accepted.
+const UNNOTICED_FAILURE: Duration = Duration::from_secs(1);
 
 /// Decides which NOTIFYs a peer receives about the call that it requested by REFER (RFC 3515), and when it is hung up.
 ///
-/// Pass in each response status of that call's INVITE, and the peer's response to each NOTIFY.
-#[derive(Clone, Debug)]
-pub struct Referral {
+/// Pass in each response status of that call's INVITE, and the peer's response to each NOTIFY. Before the first REFER, all
+/// events are ignored. `P` is the peer's other party, a [`TransferredParty`](crate::TransferredParty).
+pub struct Referral<P> {
+    /// Boxed, because most peers never send a REFER.
+    last: Option<Box<Subscription<P>>>,
+}
+
+/// The subscription that a REFER implies.
+struct Subscription<P> {
+    id: Option<u32>,
     notifies: bool,
     /// The last reported status; 0 before the first.
     reported: u16,
     /// The NOTIFY with the final status has no response yet.
     awaits_last: bool,
+    /// The other party of the peer, and the time at which the target has failed.
+    party: Option<(P, Instant)>,
 }
 
 /// An action for the gateway.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReferralStep {
-    /// Send NOTIFY with this status.
+    /// Send NOTIFY with this status. One that cannot be sent counts as unanswered.
     Notify {
         /// The response status of the requested call.
         status: u16,
@@ -26,112 +41,84 @@ pub enum ReferralStep {
     Release,
 }
 
-impl Referral {
-    /// An accepted REFER. `notifies` is `false` if the REFER suppresses the subscription (RFC 4488).
-    #[must_use]
-    pub fn new(notifies: bool) -> Self {
-        Self {
+impl<P> Default for Referral<P> {
+    fn default() -> Self {
+        Self { last: None }
+    }
+}
+
+impl<P> Referral<P> {
+    /// Begins the subscription of the REFER with this CSeq number. `notifies` is `false` if the REFER suppresses it
+    /// (RFC 4488).
+    pub fn accept(&mut self, sequence: Option<u32>, notifies: bool) {
+        self.last = Some(Box::new(Subscription {
+            id: sequence.filter(|_| self.last.is_some()),
             notifies,
             reported: 0,
             awaits_last: false,
-        }
+            party: None,
+        }));
     }
 
-    /// Whether the requested call was answered or has failed.
+    /// The `id` in the NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
     #[must_use]
-    pub fn is_over(&self) -> bool {
-        self.reported >= 200
+    pub fn subscription_id(&self) -> Option<u32> {
+        self.last.as_ref()?.id
+    }
+
+    /// Whether a REFER has no outcome yet.
+    #[must_use]
+    pub fn is_pending(&self) -> bool {
+        self.last.as_ref().is_some_and(|last| last.reported < 200)
     }
 
     /// Handles a response status of the requested call. Only a status above the last one is reported, and none after
     /// the final one.
     pub fn handle_status(&mut self, status: u16) -> Option<ReferralStep> {
-        if self.is_over() || status <= self.reported {
+        let last = self.last.as_mut()?;
+        if last.reported >= 200 || status <= last.reported {
             return None;
         }
-        self.reported = status;
-        let is_last = self.is_over();
-        match (self.notifies, self.has_succeeded()) {
-            (true, _) => {
-                self.awaits_last = is_last;
-                Some(ReferralStep::Notify { status, is_last })
-            }
-            (false, true) => Some(ReferralStep::Release),
-            (false, false) => None,
+        last.reported = status;
+        if !last.notifies {
+            return last.release();
         }
+        let is_last = status >= 200;
+        last.awaits_last = is_last;
+        Some(ReferralStep::Notify { status, is_last })
     }
 
     /// Handles the response status of a NOTIFY; `None` if no response came.
     pub fn handle_notify_response(&mut self, status: Option<u16>) -> Option<ReferralStep> {
-        if status.is_some_and(|status| matches!(status, 481 | 489)) {
+        let last = self.last.as_mut()?;
+        if matches!(status, Some(481 | 489)) {
             // The peer has ended the subscription.
-            self.notifies = false;
+            last.notifies = false;
         }
-        let was_last = std::mem::take(&mut self.awaits_last);
-        (was_last && self.has_succeeded()).then_some(ReferralStep::Release)
+        let was_last = std::mem::take(&mut last.awaits_last);
+        last.release().filter(|_| was_last)
     }
 
-    fn has_succeeded(&self) -> bool {
-        (200..300).contains(&self.reported)
+    /// Keeps the other party of a failed transfer, in case the peer's BYE is already on its way.
+    pub fn keep_party(&mut self, party: Option<P>, now: Instant) {
+        if let Some(last) = &mut self.last {
+            last.party = party.map(|party| (party, now));
+        }
+    }
+
+    /// The other party of a peer that hangs up just after its transfer has failed.
+    pub fn take_stranded_party(&mut self, now: Instant) -> Option<P> {
+        let (party, failed_at) = self.last.as_mut()?.party.take()?;
+        (now < failed_at + UNNOTICED_FAILURE).then_some(party)
+    }
+}
+
+impl<P> Subscription<P> {
+    /// Only a peer whose target has answered is hung up.
+    fn release(&self) -> Option<ReferralStep> {
+        matches!(self.reported, 200..=299).then_some(ReferralStep::Release)
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn notify(status: u16, is_last: bool) -> Option<ReferralStep> {
-        Some(ReferralStep::Notify { status, is_last })
-    }
-
-    #[test]
-    fn referrer_is_notified_then_hung_up() {
-        let mut referral = Referral::new(true);
-        for (status, step) in [
-            (100, notify(100, false)),
-            (100, None),
-            (183, notify(183, false)),
-            (180, None),
-            (200, notify(200, true)),
-            (200, None),
-            (486, None),
-        ] {
-            assert_eq!(referral.handle_status(status), step, "{status}");
-        }
-        assert!(referral.is_over());
-        assert_eq!(
-            referral.handle_notify_response(Some(200)),
-            Some(ReferralStep::Release)
-        );
-        assert_eq!(referral.handle_notify_response(Some(200)), None);
-    }
-
-    #[test]
-    fn failed_call_keeps_referrer() {
-        let mut referral = Referral::new(true);
-        assert_eq!(referral.handle_status(486), notify(486, true));
-        assert_eq!(referral.handle_notify_response(Some(200)), None);
-        assert_eq!(referral.handle_status(200), None);
-    }
-
-    #[test]
-    fn hangup_without_subscription() {
-        let mut referral = Referral::new(false);
-        assert_eq!(referral.handle_status(100), None);
-        assert_eq!(referral.handle_status(200), Some(ReferralStep::Release));
-        let mut failed = Referral::new(false);
-        assert_eq!(failed.handle_status(503), None);
-        // A peer that ends the subscription is still hung up at the end.
-        let mut ended = Referral::new(true);
-        assert_eq!(ended.handle_status(100), notify(100, false));
-        assert_eq!(ended.handle_notify_response(Some(481)), None);
-        assert_eq!(ended.handle_status(180), None);
-        assert_eq!(ended.handle_status(200), Some(ReferralStep::Release));
-        let mut silent = Referral::new(true);
-        assert_eq!(silent.handle_status(200), notify(200, true));
-        assert_eq!(
-            silent.handle_notify_response(None),
-            Some(ReferralStep::Release)
-        );
-    }
-}
+mod tests;

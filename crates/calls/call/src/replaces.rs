@@ -1,3 +1,5 @@
+use crate::Call;
+
 /// State of the dialog that a `Replaces` header names (RFC 3891).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReplacesTarget {
@@ -29,6 +31,30 @@ pub enum NotReplaced {
 }
 
 impl ReplacesTarget {
+    /// The state of a live call. `may_send_bye` only matters once it is answered.
+    #[must_use]
+    pub fn from_call(call: &Call, may_send_bye: bool) -> Self {
+        match call {
+            Call::Inbound(_) if !call.is_answered() => Self::RingingInbound,
+            Call::Outbound(_) if !call.is_answered() => Self::RingingOutbound,
+            Call::Inbound(_) | Call::Outbound(_) if may_send_bye => Self::Confirmed,
+            Call::Inbound(_) | Call::Outbound(_) => Self::Unconfirmed,
+        }
+    }
+
+    /// The state as it counts for the INVITE that a node sends to itself for a phone's REFER.
+    #[must_use]
+    pub fn for_own_transfer(self) -> Self {
+        match self {
+            // RFC 3891 §3 forbids replacing a ringing inbound call, to protect its caller. Here that caller has itself
+            // asked for the transfer, so the call is treated like one that may be replaced.
+            Self::RingingInbound => Self::RingingOutbound,
+            // 481 in place of 603, so that the transfer can tell an ended call from a target that declines.
+            Self::Ended => Self::Unknown,
+            Self::Unknown | Self::RingingOutbound | Self::Unconfirmed | Self::Confirmed => self,
+        }
+    }
+
     /// Checks whether a new call may replace this one (RFC 3891 §3). `is_early_only` is the `early-only` flag of
     /// `Replaces`.
     ///
@@ -47,7 +73,48 @@ impl ReplacesTarget {
 
 #[cfg(test)]
 mod tests {
+    use std::time::{Duration, Instant};
+
     use super::*;
+    use crate::{Input, OutboundCall, OutboundConfig};
+
+    #[test]
+    fn early_only_pick_up_loses_to_the_answer() {
+        let now = Instant::now();
+        let config = OutboundConfig {
+            ringing_timeout: Duration::from_secs(30),
+            max_duration: Duration::from_secs(60),
+            sends_dtmf: false,
+        };
+        let mut call = Call::Outbound(OutboundCall::new(config, now));
+        call.handle_input(Input::Entered { heard: false }, now);
+        let pick_up = |call: &Call| ReplacesTarget::from_call(call, true).check_replace(true);
+        assert_eq!(pick_up(&call), Ok(()));
+        call.handle_input(Input::Answered, now);
+        assert_eq!(pick_up(&call), Err(NotReplaced::Answered));
+    }
+
+    #[test]
+    fn old_peer_must_be_ready_for_bye() {
+        let call = Call::Outbound(OutboundCall::resumed(Instant::now()));
+        let replace =
+            |may_send_bye| ReplacesTarget::from_call(&call, may_send_bye).check_replace(false);
+        assert_eq!(replace(false), Err(NotReplaced::TooEarly));
+        assert_eq!(replace(true), Ok(()));
+    }
+
+    #[test]
+    fn own_transfer_takes_a_consultation_over_until_it_ends() {
+        for (consultation, expected) in [
+            (ReplacesTarget::RingingInbound, Ok(())),
+            (ReplacesTarget::Unconfirmed, Err(NotReplaced::TooEarly)),
+            (ReplacesTarget::Confirmed, Ok(())),
+            (ReplacesTarget::Ended, Err(NotReplaced::NoDialog)),
+        ] {
+            let checked = consultation.for_own_transfer().check_replace(false);
+            assert_eq!(checked, expected, "{consultation:?}");
+        }
+    }
 
     #[test]
     fn replaceable_dialogs() {

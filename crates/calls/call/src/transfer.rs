@@ -1,26 +1,33 @@
 //! The sender's side of a REFER, with which we transfer a peer.
+//!
+//! An API client asks for the transfer, and waits for its outcome as a *requester*. The peer accepts the REFER, calls
+//! the target itself, and reports its progress by NOTIFY.
 
+use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 /// How long a transferred peer has to send BYE before we do.
 const BYE_TIMEOUT: Duration = Duration::from_secs(1);
+/// Maximum number of requesters that wait for one transfer.
+const MAX_REQUESTERS: usize = 8;
 
-/// A transfer by REFER (RFC 3515), from the request to its outcome.
+/// A transfer by REFER (RFC 3515), from the request to its outcome. `R` is the handle that answers a requester.
 ///
-/// Carry out each [`TransferStep`] as it is returned. No step follows the [`TransferStep::Outcome`] of a failure.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Transfer {
+/// After every input and timeout, drain [`Self::poll_output`] until it returns `None`.
+pub struct Transfer<R> {
     state: State,
+    /// The value of `Refer-To`, as it was requested.
+    target: Box<str>,
+    requesters: Vec<R>,
+    is_repeated: bool,
+    reported: Option<TransferProgress>,
+    outputs: VecDeque<TransferOutput<R>>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 enum State {
-    /// REFER was sent.
-    Asked {
-        gives_up_at: Instant,
-    },
-    /// The peer calls the transfer target.
-    Accepted {
+    Pending {
+        is_accepted: bool,
         gives_up_at: Instant,
     },
     /// The target has answered.
@@ -31,33 +38,52 @@ enum State {
 }
 
 /// An event of a transfer.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TransferInput {
-    /// REFER was answered with 2xx.
-    Accepted,
-    /// REFER was answered with this other status.
-    Refused(u16),
-    /// REFER was not answered.
+    /// The final response to the REFER: its status and its reason phrase.
+    Response(u16, Box<str>),
+    /// The REFER was not answered.
     Unanswered,
-    /// A NOTIFY reported this status.
-    Notified(u16),
-    /// The subscription ended without a final status.
-    Unsubscribed,
-    /// The call is over.
-    CallOver,
+    /// A NOTIFY has reported on the call to the target (RFC 3515 §2.4.4).
+    Notify {
+        /// The response status of that call.
+        status: u16,
+        /// The reason phrase of that status.
+        phrase: Box<str>,
+        /// Whether the NOTIFY ends the subscription.
+        is_last: bool,
+    },
+    /// The REFER was sent again, in place of an input for which [`Transfer::should_repeat`] is true. It has the time that
+    /// is left.
+    Repeated,
 }
 
 /// An action for the gateway.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TransferStep {
-    /// Report the outcome to the API clients that requested the transfer.
-    Outcome(TransferOutcome),
+#[derive(PartialEq, Eq, Debug)]
+pub enum TransferOutput<R> {
+    /// Report this step by webhook.
+    Progress(TransferProgress),
+    /// The peer no longer waits for the target.
+    StopRingback,
+    /// Record the outcome, and tell it to these requesters.
+    Finish(TransferOutcome, Vec<R>),
     /// Send BYE: the transferred peer has not hung up.
     Hangup,
 }
 
-/// The result of a transfer.
+/// A step of a transfer that has no outcome yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TransferProgress {
+    /// The peer has accepted the REFER.
+    Accepted,
+    /// The peer calls the target.
+    Trying,
+    /// The target rings.
+    Ringing,
+}
+
+/// The result of a transfer.
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TransferOutcome {
     /// The target answered.
     Completed,
@@ -65,81 +91,140 @@ pub enum TransferOutcome {
     CallEnded,
     /// The call ended before the peer accepted the REFER.
     CallGone,
-    /// The peer rejected the REFER with this status.
-    Refused(u16),
-    /// The peer did not answer the REFER.
-    Unanswered,
-    /// The call to the target failed with this status.
-    Failed(u16),
+    /// The peer rejected the REFER, or its call to the target failed.
+    Failed {
+        /// The status of the REFER or of the last NOTIFY.
+        status: u16,
+        /// The reason phrase of that status.
+        phrase: Box<str>,
+        /// Whether the peer accepted the REFER.
+        was_accepted: bool,
+    },
     /// The peer ended the subscription without a final status.
     Unsubscribed,
-    /// No outcome was reported in time.
+    /// The peer did not answer the REFER, or reported no outcome in time.
     TimedOut,
 }
 
-impl Transfer {
+impl<R> Transfer<R> {
     /// A transfer whose REFER was just sent.
     #[must_use]
-    pub fn new(timeout: Duration, now: Instant) -> Self {
-        let gives_up_at = now + timeout;
+    pub fn new(target: Box<str>, requester: R, timeout: Duration, now: Instant) -> Self {
         Self {
-            state: State::Asked { gives_up_at },
+            state: State::Pending {
+                is_accepted: false,
+                gives_up_at: now + timeout,
+            },
+            target,
+            requesters: vec![requester],
+            is_repeated: false,
+            reported: None,
+            outputs: VecDeque::new(),
         }
     }
 
-    /// Handles an event.
-    pub fn handle_input(&mut self, input: TransferInput, now: Instant) -> Option<TransferStep> {
-        use TransferInput::{Accepted, CallOver, Notified, Refused, Unanswered, Unsubscribed};
-        let outcome = match (self.state, input) {
-            (State::Over | State::Completed { .. }, _) => return None,
-            (State::Asked { gives_up_at }, Accepted) => {
-                self.state = State::Accepted { gives_up_at };
-                return None;
-            }
-            // A NOTIFY may overtake the response to the REFER (RFC 3515 §2.4.4).
-            (_, Notified(0..=199)) | (State::Accepted { .. }, Accepted) => return None,
-            (_, Notified(200..=299)) => {
-                let hangs_up_at = now + BYE_TIMEOUT;
-                self.state = State::Completed { hangs_up_at };
-                return Some(TransferStep::Outcome(TransferOutcome::Completed));
-            }
-            (_, Notified(status)) => TransferOutcome::Failed(status),
-            (_, Refused(status)) => TransferOutcome::Refused(status),
-            (_, Unanswered) => TransferOutcome::Unanswered,
-            (_, Unsubscribed) => TransferOutcome::Unsubscribed,
-            (State::Asked { .. }, CallOver) => TransferOutcome::CallGone,
-            (State::Accepted { .. }, CallOver) => TransferOutcome::CallEnded,
+    /// Lets another request for the same target share the outcome. A requester that joins after
+    /// [`TransferOutput::Finish`] is dropped with the transfer.
+    ///
+    /// # Errors
+    /// Returns the requester if it names another target, or if too many are waiting.
+    pub fn join(&mut self, target: &str, requester: R) -> Result<(), R> {
+        if *self.target != *target || self.requesters.len() >= MAX_REQUESTERS {
+            return Err(requester);
+        }
+        self.requesters.push(requester);
+        Ok(())
+    }
+
+    /// Whether this input may object to the scheme of the target, so that a `tel` URI should be tried as a SIP URI.
+    #[must_use]
+    pub fn should_repeat(&self, input: &TransferInput) -> bool {
+        let may_object = match input {
+            TransferInput::Response(status, phrase) => may_refuse_scheme(*status, phrase),
+            // Some peers accept every REFER, and only then look at its target. After 416 they have called nobody.
+            TransferInput::Notify {
+                status, is_last, ..
+            } => *status == 416 && *is_last,
+            TransferInput::Unanswered | TransferInput::Repeated => false,
         };
-        self.state = State::Over;
-        Some(TransferStep::Outcome(outcome))
+        may_object && !self.is_repeated && matches!(self.state, State::Pending { .. })
+    }
+
+    /// Handles an event. Does nothing once the outcome is known.
+    pub fn handle_input(&mut self, input: TransferInput, now: Instant) {
+        let State::Pending { is_accepted, .. } = &mut self.state else {
+            return;
+        };
+        match input {
+            TransferInput::Response(200..=299, _) => {
+                *is_accepted = true;
+                self.report(TransferProgress::Accepted);
+            }
+            TransferInput::Repeated => {
+                *is_accepted = false;
+                self.is_repeated = true;
+            }
+            // A NOTIFY may overtake the response to the REFER (RFC 3515 §2.4.4), so none needs `is_accepted`.
+            TransferInput::Notify {
+                status: status @ 0..=199,
+                is_last,
+                ..
+            } => {
+                self.report(match status {
+                    180 | 183 => TransferProgress::Ringing,
+                    _ => TransferProgress::Trying,
+                });
+                if is_last {
+                    self.finish(TransferOutcome::Unsubscribed, State::Over);
+                }
+            }
+            TransferInput::Notify {
+                status: 200..=299, ..
+            } => {
+                let hangs_up_at = now + BYE_TIMEOUT;
+                self.finish(TransferOutcome::Completed, State::Completed { hangs_up_at });
+            }
+            TransferInput::Response(status, phrase)
+            | TransferInput::Notify { status, phrase, .. } => {
+                let outcome = TransferOutcome::Failed {
+                    status,
+                    phrase,
+                    was_accepted: *is_accepted,
+                };
+                self.finish(outcome, State::Over);
+            }
+            TransferInput::Unanswered => self.finish(TransferOutcome::TimedOut, State::Over),
+        }
     }
 
     /// Handles an expired timer.
-    pub fn handle_timeout(&mut self, now: Instant) -> Option<TransferStep> {
-        self.poll_timeout().filter(|at| *at <= now)?;
-        let is_complete = matches!(self.state, State::Completed { .. });
-        self.state = State::Over;
-        Some(if is_complete {
-            TransferStep::Hangup
-        } else {
-            TransferStep::Outcome(TransferOutcome::TimedOut)
-        })
+    pub fn handle_timeout(&mut self, now: Instant) {
+        match self.state {
+            State::Pending { gives_up_at, .. } if gives_up_at <= now => {
+                self.finish(TransferOutcome::TimedOut, State::Over);
+            }
+            State::Completed { hangs_up_at } if hangs_up_at <= now => {
+                self.state = State::Over;
+                self.outputs
+                    .extend([TransferOutput::StopRingback, TransferOutput::Hangup]);
+            }
+            State::Pending { .. } | State::Completed { .. } | State::Over => {}
+        }
     }
 
     /// The next instant at which [`Self::handle_timeout`] must run.
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
         match self.state {
-            State::Asked { gives_up_at } | State::Accepted { gives_up_at } => Some(gives_up_at),
+            State::Pending { gives_up_at, .. } => Some(gives_up_at),
             State::Completed { hangs_up_at } => Some(hangs_up_at),
             State::Over => None,
         }
     }
 
-    /// Whether the outcome is known.
-    #[must_use]
-    pub fn is_settled(&self) -> bool {
-        matches!(self.state, State::Completed { .. } | State::Over)
+    /// The next action to carry out.
+    pub fn poll_output(&mut self) -> Option<TransferOutput<R>> {
+        self.outputs.pop_front()
     }
 
     /// Whether another transfer may begin.
@@ -147,60 +232,40 @@ impl Transfer {
     pub fn is_over(&self) -> bool {
         self.state == State::Over
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// A transfer after these inputs, and the steps that it returned.
-    fn steps(inputs: &[TransferInput]) -> (Transfer, Vec<TransferStep>) {
-        let now = Instant::now();
-        let mut transfer = Transfer::new(Duration::from_secs(30), now);
-        let steps = inputs
-            .iter()
-            .filter_map(|input| transfer.handle_input(*input, now))
-            .collect();
-        (transfer, steps)
+    /// Ends the transfer of a call that has ended or has a new peer. Returns the outcome and its requesters, if there was
+    /// none before.
+    #[must_use]
+    pub fn end(self) -> Option<(TransferOutcome, Vec<R>)> {
+        let outcome = match self.state {
+            State::Pending { is_accepted, .. } if is_accepted => TransferOutcome::CallEnded,
+            State::Pending { .. } => TransferOutcome::CallGone,
+            State::Completed { .. } | State::Over => return None,
+        };
+        Some((outcome, self.requesters))
     }
 
-    #[test]
-    fn one_outcome_per_transfer() {
-        use TransferInput::{Accepted, CallOver, Notified, Refused, Unanswered, Unsubscribed};
-        use TransferOutcome as End;
-        for (inputs, end) in [
-            (
-                &[Accepted, Notified(100), Notified(200), CallOver][..],
-                End::Completed,
-            ),
-            (
-                &[Notified(100), Accepted, Notified(486), Notified(200)],
-                End::Failed(486),
-            ),
-            (&[Notified(200), Accepted], End::Completed),
-            (&[Accepted, CallOver], End::CallEnded),
-            (&[CallOver], End::CallGone),
-            (&[Refused(603)], End::Refused(603)),
-            (&[Unanswered], End::Unanswered),
-            (&[Accepted, Notified(180), Unsubscribed], End::Unsubscribed),
-        ] {
-            assert_eq!(steps(inputs).1, [TransferStep::Outcome(end)], "{inputs:?}");
+    fn report(&mut self, progress: TransferProgress) {
+        // Peers repeat their NOTIFYs.
+        if self.reported.replace(progress) != Some(progress) {
+            self.outputs.push_back(TransferOutput::Progress(progress));
         }
     }
 
-    #[test]
-    fn transfer_timeouts() {
-        let (mut transfer, _) = steps(&[TransferInput::Accepted, TransferInput::Notified(200)]);
-        let due = transfer.poll_timeout().expect("it hangs up");
-        assert_eq!(transfer.handle_timeout(due), Some(TransferStep::Hangup));
-        assert!(transfer.is_over());
-        let (mut transfer, _) = steps(&[TransferInput::Accepted]);
-        let due = transfer.poll_timeout().expect("it gives up");
-        assert_eq!(
-            transfer.handle_timeout(due - Duration::from_millis(1)),
-            None
-        );
-        let end = TransferStep::Outcome(TransferOutcome::TimedOut);
-        assert_eq!(transfer.handle_timeout(due), Some(end));
+    fn finish(&mut self, outcome: TransferOutcome, next: State) {
+        self.state = next;
+        let finish = TransferOutput::Finish(outcome, std::mem::take(&mut self.requesters));
+        self.outputs.extend([TransferOutput::StopRingback, finish]);
     }
 }
+
+/// Whether a response to REFER may object to the scheme in Refer-To. RFC 3261 §8.2.2.1 has 416 for that, but Asterisk's
+/// PJSIP answers 400, and others treat the target as unknown or unsupported. A peer that forbids transfers is not asked again.
+fn may_refuse_scheme(status: u16, phrase: &str) -> bool {
+    // Asterisk's chan_sip answers "603 Declined (Non sip: uri)".
+    matches!(status, 400 | 404 | 416 | 484 | 488 | 501)
+        || (status == 603 && phrase.to_ascii_lowercase().contains("sip: uri"))
+}
+
+#[cfg(test)]
+mod tests;

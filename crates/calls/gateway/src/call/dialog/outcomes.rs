@@ -1,6 +1,6 @@
 //! Passes the outcome of our request in a dialog to the part of the call that has sent it.
 
-use tandem_call::Input;
+use tandem_call::{Input, TransferInput};
 use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 
 use crate::call::{CallContext, LiveCall, failover, transfer};
@@ -32,7 +32,10 @@ pub(super) fn handle_response(
         return;
     };
     match method {
-        Method::Refer => transfer::handle_response(call, &message, cx),
+        Method::Refer => {
+            let phrase = String::from_utf8_lossy(message.reason()).into();
+            transfer::handle_input(call, TransferInput::Response(message.status(), phrase), cx);
+        }
         Method::Update | Method::Invite => refreshed(call, method, &message, cx),
         Method::Notify => transfer::handle_notify_response(call, Some(message.status()), cx),
         Method::Options => {
@@ -71,12 +74,7 @@ pub(super) fn handle_failure(
         dialog.renew_lookup();
     }
     match method {
-        Method::Refer => {
-            let input = call
-                .transfer
-                .handle_response(None, &call.media, cx.services, cx.now);
-            call.handle_inputs(input, cx.now);
-        }
+        Method::Refer => transfer::handle_input(call, TransferInput::Unanswered, cx),
         Method::Update | Method::Invite => refresh_failed(call, method, failure, cx),
         Method::Notify => transfer::handle_notify_response(call, None, cx),
         // OPTIONS has a shorter timeout of its own, in `Liveness`.

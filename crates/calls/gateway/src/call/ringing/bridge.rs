@@ -6,11 +6,14 @@
 
 use std::time::Duration;
 
+use tandem_call::TransferredParty;
 use tandem_model::{CallId, attribute};
+use tandem_outbound::OutboundRequest;
 
 use crate::call::CallContext;
 use crate::call::room::RoomParticipant;
 use crate::call_info::CallInfo;
+use crate::command::RingCommand;
 use crate::command::orders::RoomBridge;
 use crate::services::Services;
 
@@ -32,6 +35,24 @@ pub(crate) fn leave_from_outside(bridge: RoomBridge, cx: &CallContext<'_>) {
         }
     };
     cx.services.ringer.spawn_for_call(search);
+}
+
+/// Calls the phone whose transfer has failed, and hangs its other party up if that fails.
+pub(crate) fn call_back(
+    party: TransferredParty<RoomBridge, OutboundRequest>,
+    cx: &CallContext<'_>,
+) {
+    let Some(request) = party.call_back else {
+        return leave_from_outside(party.bridge, cx);
+    };
+    tracing::debug!(call = %request.call, "a phone is called back after its transfer has failed");
+    let sender = cx.command_sender.clone();
+    let ringer = &cx.services.ringer;
+    cx.ringing.ring_detached(request, ringer, move |result| {
+        if result.is_err() {
+            RingCommand::LeaveBridge(party.bridge).post(&sender);
+        }
+    });
 }
 
 /// The attributes of a callee in this bridge. They name its caller from the beginning, because the caller may be lost

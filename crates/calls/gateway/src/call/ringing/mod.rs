@@ -534,7 +534,7 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
             bridge::leave_from_outside(bridge, cx);
         }
         if let Some(party) = stranded {
-            party.call_back(cx);
+            bridge::call_back(party, cx);
         }
     }
     call.release_account(cx.services);

@@ -1,7 +1,7 @@
 //! Hands a call to another party.
 //!
 //! We send a REFER in `refer_out.rs`, and the peer sends one in `refer_in.rs`. In `replaces.rs`, a new peer takes the
-//! place of the old one. This file passes the events of both kinds of REFER to their parts of a call.
+//! place of the old one. This file passes the events of both kinds of REFER to their state machines in `tandem-call`.
 
 pub(crate) mod pending;
 pub(crate) mod refer_in;
@@ -9,13 +9,17 @@ pub(super) mod refer_out;
 pub(crate) mod replaces;
 mod sip_target;
 
+use tandem_call::{Input, ReferralStep, TransferInput};
+use tandem_call_log::TransferStep;
 use tandem_model::ReasonCode;
 use tandem_outbound::{TransferError, TransferRequest};
-use tandem_sip_proto::{Dialog, Message, ReferProgress, Reply, Uri};
+use tandem_sip_proto::{Dialog, Flow, ReferProgress, Reply, Uri};
 
-use self::refer_in::ReferrerStep;
+use super::options::CallProfile;
 use super::{CallContext, LiveCall, ringing};
+use crate::call_info::CallInfo;
 use crate::command::orders::{ReferTarget, TransferOrder};
+use crate::services::Services;
 use crate::sip::request::{IncomingRequest, Refused};
 use crate::toll;
 
@@ -34,7 +38,13 @@ pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut C
     let Some(order) = call.transfer.join(order) else {
         return;
     };
-    if let Err(error) = send_refer(call, &order.request, cx) {
+    let sent = admit(call.profile(), &order.request, cx.services).and_then(|()| {
+        let refer = refer_out::refer(&order.request, cx.services);
+        call.ask(refer, cx.endpoint, cx.now)
+            .then_some(())
+            .ok_or(TransferError::NotEstablished)
+    });
+    if let Err(error) = sent {
         tracing::debug!(call = %call.id, "a transfer cannot begin");
         // The requester may have disconnected.
         let _ = order.requester.send(Err(error));
@@ -44,66 +54,58 @@ pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut C
     call.drive(cx);
 }
 
-fn send_refer(
-    call: &mut LiveCall,
+/// Checks that the call is answered, and that no limit forbids the transfer.
+fn admit(
+    call: CallProfile<'_>,
     request: &TransferRequest,
-    cx: &mut CallContext<'_>,
+    services: &Services,
 ) -> Result<(), TransferError> {
-    if !call.is_answered() {
+    if !call.is_answered {
         return Err(TransferError::NotEstablished);
     }
-    let policy = call.profile().toll_policy(&request.owner, cx.services);
-    cx.services
+    let policy = call.toll_policy(&request.owner, services);
+    services
         .guard
-        .check_transfer(request, call.peer.flow().peer)
+        .check_transfer(request, call.flow.peer)
         .map_err(TransferError::Denied)?;
-    let carrier = call.profile().operator_carrier(cx.services);
-    toll::admit_transfer(cx.services, &policy, carrier.as_ref(), request)
-        .map_err(TransferError::Denied)?;
-    if call.ask(refer_out::refer(request, cx.services), cx.endpoint, cx.now) {
-        Ok(())
-    } else {
-        Err(TransferError::NotEstablished)
-    }
+    let carrier = call.operator_carrier(services);
+    toll::admit_transfer(services, &policy, carrier.as_ref(), request)
+        .map_err(TransferError::Denied)
 }
 
-/// Handles the final response to our REFER.
-pub(super) fn handle_response(call: &mut LiveCall, response: &Message, cx: &mut CallContext<'_>) {
-    let may_refuse_scheme = sip_target::may_refuse_scheme(response.status(), response.reason());
-    if may_refuse_scheme && repeat_with_sip_uri(call, cx) {
-        return;
+/// Passes an event of our REFER to the transfer, or repeats the REFER instead. [`LiveCall::drive`] must follow.
+pub(super) fn handle_input(
+    call: &mut LiveCall,
+    mut input: TransferInput,
+    cx: &mut CallContext<'_>,
+) {
+    // The number stays the same and has been admitted, so the limits against toll fraud do not count it again.
+    if let Some(request) = call.transfer.request_to_repeat(&input)
+        && let Some(request) =
+            with_sip_uri(request, call.side.dialog(), &call.info, call.peer.flow())
+        && call.ask(refer_out::refer(&request, cx.services), cx.endpoint, cx.now)
+    {
+        tracing::debug!(call = %call.id, "a transfer is repeated with a SIP URI");
+        input = TransferInput::Repeated;
     }
-    let input = call
+    let transferred = call
         .transfer
-        .handle_response(Some(response), &call.media, cx.services, cx.now);
-    call.handle_inputs(input, cx.now);
+        .handle_input(input, &call.media, cx.services, cx.now);
+    call.handle_inputs(transferred, cx.now);
 }
 
-/// Sends the REFER of a pending transfer to a `tel` URI once more, with a SIP URI. Returns whether it was sent.
-///
-/// The number stays the same and has been admitted, so the limits against toll fraud do not count it again.
-fn repeat_with_sip_uri(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
-    let Some(request) = call.transfer.repeatable() else {
-        return false;
-    };
-    let is_phone = call.info.account.is_some();
-    let domain = call
-        .side
-        .dialog()
-        .and_then(|dialog| number_domain(dialog, is_phone));
-    let Some(to) = sip_target::sip_target(&request.to, domain, call.peer.flow().peer) else {
-        return false;
-    };
-    let request = TransferRequest {
-        to: to.into(),
+/// The request with a SIP URI in place of its `tel` URI; `None` if its target is another URI.
+fn with_sip_uri(
+    request: &TransferRequest,
+    dialog: Option<&mut Dialog>,
+    info: &CallInfo,
+    flow: Flow,
+) -> Option<TransferRequest> {
+    let domain = dialog.and_then(|dialog| number_domain(dialog, info.account.is_some()));
+    Some(TransferRequest {
+        to: sip_target::sip_target(&request.to, domain, flow.peer)?.into(),
         ..request.clone()
-    };
-    if !call.ask(refer_out::refer(&request, cx.services), cx.endpoint, cx.now) {
-        return false;
-    }
-    tracing::debug!(call = %call.id, "a transfer is repeated with a SIP URI");
-    call.transfer.restart(cx.now);
-    true
+    })
 }
 
 /// A URI with the host at which the peer reaches phone numbers.
@@ -127,15 +129,12 @@ pub(super) fn handle_notify(
         return refer_out::refuse_notify(notify, cx.endpoint, cx.now);
     };
     cx.endpoint.respond(notify.tx, &Reply::new(200), cx.now);
-    // Some peers accept every REFER, and only then look at its target. After 416 they have called nobody.
-    if progress.status == 416 && progress.is_last && repeat_with_sip_uri(call, cx) {
-        return call.drive(cx);
-    }
-    let body = notify.message.body();
-    let input = call
-        .transfer
-        .handle_progress(&progress, body, &call.media, cx.services, cx.now);
-    call.handle_inputs(input, cx.now);
+    let input = TransferInput::Notify {
+        status: progress.status,
+        phrase: refer_out::phrase(notify.message.body()),
+        is_last: progress.is_last,
+    };
+    handle_input(call, input, cx);
     call.drive(cx);
 }
 
@@ -171,13 +170,15 @@ pub(super) fn handle_refer(
     cx.transfers
         .begin(call.profile(), &refer_request, &mut request, node);
     let contact = call.side.contact(call.peer.flow());
-    call.referral.accept(
-        refer,
-        refer_request.wants_notify,
-        &contact,
-        cx.endpoint,
-        cx.now,
-    );
+    let mut reply = Reply::new(202);
+    if !refer_request.wants_notify {
+        // Confirms that there is no subscription (RFC 4488 §4).
+        reply = reply.header("Refer-Sub", "false");
+    }
+    let reply = reply.header("Contact", &contact);
+    cx.endpoint.respond(refer.tx, &reply, cx.now);
+    let sequence = refer.message.cseq().map(|cseq| cseq.sequence).ok();
+    call.referral.accept(sequence, refer_request.wants_notify);
     tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
     // A new subscription gets its first NOTIFY at once (RFC 3515 §2.4.4).
     call.notify_referrer(100, cx);
@@ -195,8 +196,16 @@ pub(super) fn handle_refer(
 impl LiveCall {
     /// Reports the status of the call that the peer has requested by REFER.
     pub(super) fn notify_referrer(&mut self, status: u16, cx: &mut CallContext<'_>) {
-        if let Some(step) = self.referral.handle_status(&self.id, status, cx.services) {
-            take_referrer_step(self, step, cx);
+        // Before the state machine, which has no step for a failure that the peer does not want to hear of.
+        if status >= 200 && self.referral.is_pending() {
+            cx.services.record_transfer_end(&self.id, status);
+            if status < 300 {
+                cx.services
+                    .report_transfer(&self.id, TransferStep::Completed);
+            }
+        }
+        if let Some(step) = self.referral.handle_status(status) {
+            take_referral_step(self, step, cx);
         }
     }
 }
@@ -207,15 +216,17 @@ pub(super) fn handle_notify_response(
     status: Option<u16>,
     cx: &mut CallContext<'_>,
 ) {
-    if let Some(step) = call.referral.handle_notify_response(&call.id, status) {
-        take_referrer_step(call, step, cx);
+    if let Some(step) = call.referral.handle_notify_response(status) {
+        take_referral_step(call, step, cx);
     }
 }
 
-fn take_referrer_step(call: &mut LiveCall, step: ReferrerStep, cx: &mut CallContext<'_>) {
+fn take_referral_step(call: &mut LiveCall, step: ReferralStep, cx: &mut CallContext<'_>) {
+    tracing::debug!(call = %call.id, ?step, "a REFER of the peer takes a step");
     match step {
-        ReferrerStep::End(input) => call.feed(input, cx),
-        ReferrerStep::Notify(notify) => {
+        ReferralStep::Release => call.feed(Input::Transferred, cx),
+        ReferralStep::Notify { status, is_last } => {
+            let notify = refer_in::notify(status, is_last, call.referral.subscription_id());
             if !call.ask(notify, cx.endpoint, cx.now) {
                 handle_notify_response(call, None, cx);
             }

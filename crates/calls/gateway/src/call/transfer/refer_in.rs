@@ -3,26 +3,23 @@
 //!
 //! The peer that sends the REFER is the *referrer*. `referred_request` checks the REFER and builds the call to the
 //! target. Either this thread places it (`look_up_referred`, then `begin_referred`), or it rings as a *branch*: a call
-//! that `tandem-outbound` may place at any gateway. `IncomingTransfer` reports its progress by NOTIFY, and ends the
-//! referrer's call once the target has answered.
+//! that `tandem-outbound` may place at any gateway. [`Referral`] decides how its progress is reported, and when the
+//! referrer's call ends.
 
-use std::time::{Duration, Instant};
-
-use tandem_call::{Input, Referral, ReferralStep};
-use tandem_call_log::TransferStep;
+use tandem_call::{Referral, TransferredParty};
 use tandem_catalog::Catalog;
 use tandem_dispatch::route_sets::first_trunk;
-use tandem_model::{BranchRole, CallId, CallOrigin, PhoneNumber, ReasonCode, TrunkId, attribute};
+use tandem_model::{BranchRole, CallOrigin, PhoneNumber, ReasonCode, TrunkId, attribute};
 use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{
-    DialogRequest, Endpoint, Flow, Message, Method, ReferRequest, RefusedNetworks, Replaces, Reply,
-    Uri, reason_phrase,
+    DialogRequest, Flow, Message, Method, ReferRequest, RefusedNetworks, Replaces, Uri,
+    reason_phrase,
 };
 use tracing::Span;
 
-use super::pending::{self, TransferredParty};
+use super::pending;
 use crate::call::authority::{live_record, owns_both};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -30,133 +27,23 @@ use crate::call::outbound::placing;
 use crate::call::outbound::placing::request_into_room;
 use crate::call::{CallContext, authority, ringing};
 use crate::command::GatewayCommand;
-use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester};
+use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester, RoomBridge};
 use crate::config::RedirectPolicy;
 use crate::services::Services;
 use crate::sip::headers;
 use crate::sip::next_hop::{MAX_TARGETS, destination, next_hop};
-use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::request::Refused;
 use crate::toll;
 
 /// Maximum duration of a subscription, in seconds: longer than a call may ring.
 const SUBSCRIBED_FOR_S: u32 = 3600;
 /// The most transfers in a row. Each call has its own maximum duration, so callees could otherwise run up a bill for ever.
 const MAX_TRANSFERS: u8 = 10;
-/// A phone that sends BYE within this time after a failed transfer has not noticed the failure: it hangs up because its
-/// REFER was accepted.
-const UNNOTICED_FAILURE: Duration = Duration::from_secs(1);
 const SIPFRAG: &str = "message/sipfrag;version=2.0";
 
-/// The last REFER of a call's peer, pending or finished. Without one, all events are ignored.
-#[derive(Default)]
-pub(crate) struct IncomingTransfer {
-    /// Boxed, because most peers never send a REFER.
-    last: Option<Box<Subscription>>,
-}
-
-/// The subscription that a REFER implies.
-struct Subscription {
-    state_machine: Referral,
-    /// The `id` in its NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).
-    id: Option<u32>,
-    /// The other party of the peer, and the time at which the target has failed.
-    party: Option<(TransferredParty, Instant)>,
-}
-
-/// The next work of a call whose peer has sent a REFER.
-pub(super) enum ReferrerStep {
-    /// Send this NOTIFY. One that cannot be sent counts as unanswered.
-    Notify(DialogRequest),
-    /// Pass this input to the state machine: the target has taken the peer's place.
-    End(Input),
-}
-
-impl IncomingTransfer {
-    /// Whether a REFER has no outcome yet.
-    pub(crate) fn is_pending(&self) -> bool {
-        self.last
-            .as_ref()
-            .is_some_and(|last| !last.state_machine.is_over())
-    }
-
-    /// Keeps the other party of a failed transfer, in case the peer's BYE is already on its way.
-    pub(super) fn keep_party(&mut self, party: Option<TransferredParty>, now: Instant) {
-        if let Some(last) = &mut self.last {
-            last.party = party.map(|party| (party, now));
-        }
-    }
-
-    /// The other party of a peer that hangs up just after its transfer has failed.
-    pub(crate) fn take_stranded_party(&mut self, now: Instant) -> Option<TransferredParty> {
-        let (party, failed_at) = self.last.as_mut()?.party.take()?;
-        (now < failed_at + UNNOTICED_FAILURE).then_some(party)
-    }
-
-    /// Responds to a REFER with 202, and begins its subscription.
-    pub(super) fn accept(
-        &mut self,
-        refer: IncomingRequest<'_>,
-        wants_notify: bool,
-        contact: &str,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) {
-        let mut reply = Reply::new(202);
-        if !wants_notify {
-            // Confirms that there is no subscription (RFC 4488 §4).
-            reply = reply.header("Refer-Sub", "false");
-        }
-        endpoint.respond(refer.tx, &reply.header("Contact", contact), now);
-        let sequence = refer.message.cseq().map(|cseq| cseq.sequence).ok();
-        self.last = Some(Box::new(Subscription {
-            state_machine: Referral::new(wants_notify),
-            id: sequence.filter(|_| self.last.is_some()),
-            party: None,
-        }));
-    }
-
-    /// Takes a status of the call that the peer has requested.
-    pub(super) fn handle_status(
-        &mut self,
-        call: &CallId,
-        status: u16,
-        services: &Services,
-    ) -> Option<ReferrerStep> {
-        let last = self.last.as_mut()?;
-        // Before the state machine, which has no step for a failure that the peer does not want to hear of.
-        if status >= 200 && !last.state_machine.is_over() {
-            services.record_transfer_end(call, status);
-        }
-        let step = last.state_machine.handle_status(status)?;
-        if (200..300).contains(&status) {
-            services.report_transfer(call, TransferStep::Completed);
-        }
-        Some(last.work_for(call, step))
-    }
-
-    /// Takes the response status of our NOTIFY; `None` if no response came.
-    pub(super) fn handle_notify_response(
-        &mut self,
-        call: &CallId,
-        status: Option<u16>,
-    ) -> Option<ReferrerStep> {
-        let last = self.last.as_mut()?;
-        let step = last.state_machine.handle_notify_response(status)?;
-        Some(last.work_for(call, step))
-    }
-}
-
-impl Subscription {
-    fn work_for(&self, call: &CallId, step: ReferralStep) -> ReferrerStep {
-        tracing::debug!(%call, ?step, "a REFER of the peer takes a step");
-        match step {
-            ReferralStep::Release => ReferrerStep::End(Input::Transferred),
-            ReferralStep::Notify { status, is_last } => {
-                ReferrerStep::Notify(notify(status, is_last, self.id))
-            }
-        }
-    }
-}
+/// The last REFER of a call's peer, pending or finished. It is not saved for failover, because the outcome of its target
+/// is sent to this process.
+pub(crate) type IncomingTransfer = Referral<TransferredParty<RoomBridge, OutboundRequest>>;
 
 /// The call that a REFER requests. `own` knows the listeners of this node. A call that this thread places over the
 /// `refer_trunk` is already counted for its quota.
@@ -192,46 +79,57 @@ pub(super) fn referred_request(
         tracing::debug!(call = %call.id, "a REFER names the call of somebody else");
         return Err(Refused::new(403, ReasonCode::ForeignRequest));
     }
-    // The header fields of Refer-To are added to the INVITE after its other checks.
-    let check_carrier = |trunk: Option<&TrunkId>| {
-        if trunk.is_some_and(|id| catalog.is_lent(id)) && !refer_request.to.headers.is_empty() {
-            return Err(Refused::new(403, ReasonCode::CarrierRestricted));
-        }
-        Ok(())
-    };
     if let Some(request) = ringing::transfer::referred_by_phone(call, &refer_request, own, node) {
-        check_carrier(request.dial.trunk_id.as_ref())?;
+        check_carrier(request.dial.trunk_id.as_ref(), &refer_request, &catalog)?;
         return Ok((refer_request, request, resolver));
     }
     // An account's transfers stay within its own trunk and destinations.
     let trunk = trunk
         .filter(|_| call.info.account.is_none())
         .ok_or(Refused::new(404, ReasonCode::NoRule))?;
-    let number =
-        referred_number(&refer_request).ok_or(Refused::new(400, ReasonCode::BadRequest))?;
+    let request = request_over_trunk(call, &refer_request, trunk, &catalog, own, node)?;
+    Ok((refer_request, request, resolver))
+}
+
+/// Keeps the header fields of Refer-To from a lent trunk. They are added to the INVITE after its other checks.
+fn check_carrier(
+    trunk: Option<&TrunkId>,
+    refer: &ReferRequest,
+    catalog: &Catalog,
+) -> Result<(), Refused> {
+    if trunk.is_some_and(|id| catalog.is_lent(id)) && !refer.to.headers.is_empty() {
+        return Err(Refused::new(403, ReasonCode::CarrierRestricted));
+    }
+    Ok(())
+}
+
+/// The call that a REFER requests over the `refer_trunk`.
+fn request_over_trunk(
+    call: CallProfile<'_>,
+    refer_request: &ReferRequest,
+    trunk: &TrunkId,
+    catalog: &Catalog,
+    own: &RefusedNetworks,
+    node: LocalNode<'_>,
+) -> Result<OutboundRequest, Refused> {
+    let number = referred_number(refer_request).ok_or(Refused::new(400, ReasonCode::BadRequest))?;
     let trunk = node
         .services
-        .trunk_for(&catalog, trunk, &number)
+        .trunk_for(catalog, trunk, &number)
         .ok_or(Refused::new(603, ReasonCode::NoGateway))?;
-    check_carrier(Some(&trunk.trunk.id))?;
+    check_carrier(Some(&trunk.trunk.id), refer_request, catalog)?;
     let room = node
         .services
         .plane
         .calls()
         .get(call.id)
         .and_then(|record| record.room)
-        .ok_or_else(refused)?;
+        .ok_or(Refused::new(603, ReasonCode::ReferRefused))?;
     let hides_number = call.hides_number();
     let owner = call.call_owner();
-    let here = own_uri_if_replacing(call.flow, &refer_request, own, node.services);
-    let dial = dial(
-        &refer_request,
-        trunk,
-        here,
-        &node.config.redirects,
-        &catalog,
-    )
-    .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
+    let here = own_uri_if_replacing(call.flow, refer_request, own, node.services);
+    let dial = dial(refer_request, trunk, here, &node.config.redirects, catalog)
+        .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
     let mut request = request_into_room(
         call,
         node.new_call_id(call.id.project()),
@@ -253,19 +151,18 @@ pub(super) fn referred_request(
     if node.location().admit_outbound(&request).is_err() {
         return Err(Refused::new(603, ReasonCode::OutsideRegions));
     }
-    let replaces_own_call = authority::replaced_call(&refer_request, node.services).is_some();
+    let replaces_own_call = authority::replaced_call(refer_request, node.services).is_some();
     if !replaces_own_call && node.services.needs_placement(&request) {
         // A route set checks each trunk when it chooses.
         if request.dial.route.is_none() {
             toll::check_destination(&node.services.plane, &request)
                 .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
         }
-        let branch = as_branch(request, &refer_request, &catalog);
-        return Ok((refer_request, branch, resolver));
+        return Ok(as_branch(request, refer_request, catalog));
     }
     toll::admit_outbound(node.services, &request, replaces_own_call)
         .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
-    Ok((refer_request, request, resolver))
+    Ok(request)
 }
 
 /// Makes a call complete without its REFER, so that any gateway can place it. That gateway counts it for its quota.
@@ -414,7 +311,7 @@ fn number_at_trunk(request: &mut OutboundRequest) -> Option<Destination> {
 }
 
 /// The NOTIFY with a status (RFC 3515 §2.4.4).
-fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogRequest {
+pub(super) fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogRequest {
     let event = id.map_or_else(|| "refer".to_owned(), |id| format!("refer;id={id}"));
     let state = if is_last {
         "terminated;reason=noresource".to_owned()

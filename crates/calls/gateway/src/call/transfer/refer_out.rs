@@ -1,17 +1,17 @@
 //! Transfers the peer of a call by REFER (RFC 3515).
 //!
-//! An API client asks for the transfer, and waits for its outcome as a *requester*. The peer accepts the REFER, calls
-//! the target itself, and reports its progress by NOTIFY. `Transfer` is the state machine; this file adds the messages,
-//! the ringback and the reports.
+//! [`Transfer`] decides; this file adds the messages, the ringback and the reports.
 
 use std::time::Instant;
 
-use tandem_call::{Input, Transfer, TransferInput, TransferOutcome, TransferStep};
-use tandem_call_log::TransferStep as Step;
-use tandem_model::ReasonCode;
+use tandem_call::{
+    Input, Transfer, TransferInput, TransferOutcome, TransferOutput, TransferProgress,
+};
+use tandem_call_log::TransferStep;
+use tandem_model::{CallId, ReasonCode};
 use tandem_outbound::{TransferError, TransferRequest, Transferred};
 use tandem_rtp_io::Toward;
-use tandem_sip_proto::{DialogRequest, Endpoint, Message, Method, ReferProgress, Reply};
+use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reply};
 use tokio::sync::oneshot;
 
 use crate::call::authority::live_record;
@@ -23,30 +23,37 @@ use crate::sip::dialog_tags::named_call;
 use crate::sip::headers;
 use crate::sip::request::IncomingRequest;
 
-/// Maximum number of requesters that wait for one transfer.
-const MAX_REQUESTERS: usize = 8;
 /// Maximum length of a reported reason phrase, in characters.
 const MAX_PHRASE: usize = 200;
 
+type Requester = oneshot::Sender<Result<Transferred, TransferError>>;
+
 /// The last transfer of a call's peer that an API client has requested. Without one, all events are ignored.
 ///
-/// Methods that return an [`Input`] want it passed to the call's state machine.
+/// It is not saved for failover, because its requesters wait at this process.
 #[derive(Default)]
 pub(crate) struct OutgoingTransfer {
     /// Boxed, because most calls are never transferred.
     last: Option<Box<LiveTransfer>>,
 }
 
+struct LiveTransfer {
+    state_machine: Transfer<Requester>,
+    request: TransferRequest,
+}
+
 impl OutgoingTransfer {
     /// Adds the order to a pending transfer. Without one the order is returned, and needs a REFER of its own.
     pub(super) fn join(&mut self, order: TransferOrder) -> Option<TransferOrder> {
-        match &mut self.last {
-            Some(pending) if !pending.state_machine.is_over() => {
-                pending.join(order);
-                None
-            }
-            Some(_) | None => Some(order),
+        let last = self.last.as_mut().map(|last| &mut last.state_machine);
+        let Some(pending) = last.filter(|last| !last.is_over()) else {
+            return Some(order);
+        };
+        if let Err(requester) = pending.join(&order.request.to, order.requester) {
+            // The requester may have disconnected.
+            let _ = requester.send(Err(TransferError::Elsewhere));
         }
+        None
     }
 
     /// Begins to wait for the outcome of an order whose REFER was sent.
@@ -57,78 +64,35 @@ impl OutgoingTransfer {
         services: &Services,
         now: Instant,
     ) {
-        let transfer = self.last.insert(Box::new(LiveTransfer::new(order, now)));
+        let TransferOrder { request, requester } = order;
+        let transfer = self.last.insert(Box::new(LiveTransfer {
+            state_machine: Transfer::new(request.to.clone(), requester, request.timeout, now),
+            request,
+        }));
         let request = &transfer.request;
         services.record_transfer(&request.call, request.to.as_bytes(), None);
-        services.report_transfer(&request.call, Step::Initiated);
+        services.report_transfer(&request.call, TransferStep::Initiated);
         transfer.set_ringback(true, media, services);
     }
 
-    /// The request of a pending transfer that has had only one REFER.
-    pub(super) fn repeatable(&self) -> Option<&TransferRequest> {
-        let transfer = self.last.as_ref()?;
-        let is_repeatable = !transfer.state_machine.is_settled() && !transfer.is_repeated;
-        is_repeatable.then_some(&transfer.request)
+    /// The request whose REFER should be sent again in place of handling this input.
+    pub(super) fn request_to_repeat(&self, input: &TransferInput) -> Option<&TransferRequest> {
+        let last = self.last.as_ref()?;
+        last.state_machine
+            .should_repeat(input)
+            .then_some(&last.request)
     }
 
-    /// Waits for the outcome of a second REFER, within the time that is left.
-    pub(super) fn restart(&mut self, now: Instant) {
-        let Some(transfer) = &mut self.last else {
-            return;
-        };
-        let deadline = transfer.state_machine.poll_timeout().unwrap_or(now);
-        transfer.state_machine = Transfer::new(deadline.saturating_duration_since(now), now);
-        transfer.was_accepted = false;
-        transfer.is_repeated = true;
-    }
-
-    /// Handles the final response to our REFER; `None` if no response came.
-    pub(crate) fn handle_response(
+    pub(crate) fn handle_input(
         &mut self,
-        response: Option<&Message>,
+        input: TransferInput,
         media: &CallMedia,
         services: &Services,
         now: Instant,
     ) -> Option<Input> {
         let transfer = self.last.as_mut()?;
-        let Some(response) = response else {
-            return transfer.handle_input(TransferInput::Unanswered, media, services, now);
-        };
-        transfer.phrase = String::from_utf8_lossy(response.reason()).into();
-        let input = match response.status() {
-            200..=299 => {
-                transfer.was_accepted = true;
-                transfer.report_step(Step::Accepted, services);
-                TransferInput::Accepted
-            }
-            status => TransferInput::Refused(status),
-        };
-        transfer.handle_input(input, media, services, now)
-    }
-
-    /// Takes the progress that a NOTIFY with this body reports (RFC 3515 §2.4.4).
-    pub(super) fn handle_progress(
-        &mut self,
-        progress: &ReferProgress,
-        body: &[u8],
-        media: &CallMedia,
-        services: &Services,
-        now: Instant,
-    ) -> Option<Input> {
-        let transfer = self.last.as_mut()?;
-        transfer.phrase = phrase(body);
-        match progress.status {
-            180 | 183 => transfer.report_step(Step::Ringing, services),
-            0..=199 => transfer.report_step(Step::Trying, services),
-            _ => {}
-        }
-        // The status comes first: the end of the subscription is a failure only if there was no final one.
-        let notified = TransferInput::Notified(progress.status);
-        let input = transfer.handle_input(notified, media, services, now);
-        if !progress.is_last {
-            return input;
-        }
-        input.or(transfer.handle_input(TransferInput::Unsubscribed, media, services, now))
+        transfer.state_machine.handle_input(input, now);
+        transfer.drive(media, services)
     }
 
     /// Reports a transfer that has taken too long. Returns the input that hangs up a transferred peer that has stayed.
@@ -139,8 +103,8 @@ impl OutgoingTransfer {
         now: Instant,
     ) -> Option<Input> {
         let transfer = self.last.as_mut()?;
-        let step = transfer.state_machine.handle_timeout(now)?;
-        transfer.take_step(step, media, services)
+        transfer.state_machine.handle_timeout(now);
+        transfer.drive(media, services)
     }
 
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
@@ -149,111 +113,34 @@ impl OutgoingTransfer {
 
     /// Ends the transfer of a call that has ended or has a new peer, and reports the outcome if there was none before.
     pub(crate) fn end(&mut self, services: &Services) {
-        let Some(mut transfer) = self.last.take() else {
-            return;
-        };
-        let step = transfer
-            .state_machine
-            .handle_input(TransferInput::CallOver, Instant::now());
-        if let Some(TransferStep::Outcome(outcome)) = step {
-            transfer.report(outcome, services);
+        if let Some(transfer) = self.last.take()
+            && let Some((outcome, requesters)) = transfer.state_machine.end()
+        {
+            report(&transfer.request.call, outcome, requesters, services);
         }
     }
-}
-
-/// A transfer, and the requesters that wait for it.
-struct LiveTransfer {
-    state_machine: Transfer,
-    request: TransferRequest,
-    was_accepted: bool,
-    /// Whether the REFER was sent again with a SIP URI.
-    is_repeated: bool,
-    /// The last reported step. Peers repeat their NOTIFYs, but each step is reported once.
-    last_step: Step,
-    /// The reason phrase of the last status.
-    phrase: Box<str>,
-    requesters: Vec<oneshot::Sender<Result<Transferred, TransferError>>>,
 }
 
 impl LiveTransfer {
-    fn new(order: TransferOrder, now: Instant) -> Self {
-        Self {
-            state_machine: Transfer::new(order.request.timeout, now),
-            request: order.request,
-            was_accepted: false,
-            is_repeated: false,
-            last_step: Step::Initiated,
-            phrase: "".into(),
-            requesters: vec![order.requester],
-        }
-    }
-
-    fn handle_input(
-        &mut self,
-        input: TransferInput,
-        media: &CallMedia,
-        services: &Services,
-        now: Instant,
-    ) -> Option<Input> {
-        let step = self.state_machine.handle_input(input, now)?;
-        self.take_step(step, media, services)
-    }
-
-    fn take_step(
-        &mut self,
-        step: TransferStep,
-        media: &CallMedia,
-        services: &Services,
-    ) -> Option<Input> {
-        // After either step, the peer no longer waits for the target.
-        self.set_ringback(false, media, services);
-        match step {
-            TransferStep::Outcome(outcome) => {
-                self.report(outcome, services);
-                None
+    /// Carries out the outputs. Returns the input for the call's state machine, if there is one.
+    fn drive(&mut self, media: &CallMedia, services: &Services) -> Option<Input> {
+        let call = &self.request.call;
+        loop {
+            match self.state_machine.poll_output()? {
+                TransferOutput::Progress(progress) => {
+                    let step = match progress {
+                        TransferProgress::Accepted => TransferStep::Accepted,
+                        TransferProgress::Trying => TransferStep::Trying,
+                        TransferProgress::Ringing => TransferStep::Ringing,
+                    };
+                    services.report_transfer(call, step);
+                }
+                TransferOutput::StopRingback => self.set_ringback(false, media, services),
+                TransferOutput::Finish(outcome, requesters) => {
+                    report(call, outcome, requesters, services);
+                }
+                TransferOutput::Hangup => return Some(Input::Transferred),
             }
-            TransferStep::Hangup => Some(Input::Transferred),
-        }
-    }
-
-    /// Reports the outcome to the requesters, and by webhook.
-    fn report(&mut self, outcome: TransferOutcome, services: &Services) {
-        let status = |status| TransferError::Status {
-            status,
-            phrase: self.phrase.clone(),
-            was_accepted: self.was_accepted,
-        };
-        let result = match outcome {
-            TransferOutcome::Completed => Ok(Transferred::Completed),
-            TransferOutcome::CallEnded => Ok(Transferred::CallEnded),
-            TransferOutcome::CallGone => Err(TransferError::CallGone),
-            TransferOutcome::Refused(code) | TransferOutcome::Failed(code) => Err(status(code)),
-            TransferOutcome::Unsubscribed => Err(TransferError::Unsubscribed),
-            TransferOutcome::Unanswered | TransferOutcome::TimedOut => Err(TransferError::TimedOut),
-        };
-        services.record_transfer_end(&self.request.call, transfer_status(&result));
-        for requester in self.requesters.drain(..) {
-            // The requester may have disconnected.
-            let _ = requester.send(result.clone());
-        }
-        services.report_transfer(&self.request.call, last_step(outcome));
-    }
-
-    /// Lets another request for the same target share the outcome, and refuses one for another target.
-    fn join(&mut self, order: TransferOrder) {
-        if self.request.to == order.request.to && self.requesters.len() < MAX_REQUESTERS {
-            self.requesters.push(order.requester);
-        } else {
-            // The requester may have disconnected.
-            let _ = order.requester.send(Err(TransferError::Elsewhere));
-        }
-    }
-
-    /// Reports a step of a pending transfer, once.
-    fn report_step(&mut self, step: Step, services: &Services) {
-        if !self.state_machine.is_settled() && self.last_step != step {
-            self.last_step = step;
-            services.report_transfer(&self.request.call, step);
         }
     }
 
@@ -266,6 +153,39 @@ impl LiveTransfer {
             });
         }
     }
+}
+
+/// Reports the outcome to the requesters, and by webhook.
+fn report(
+    call: &CallId,
+    outcome: TransferOutcome,
+    requesters: Vec<Requester>,
+    services: &Services,
+) {
+    let result = match outcome {
+        TransferOutcome::Completed => Ok(Transferred::Completed),
+        TransferOutcome::CallEnded => Ok(Transferred::CallEnded),
+        TransferOutcome::CallGone => Err(TransferError::CallGone),
+        TransferOutcome::Failed {
+            status,
+            phrase,
+            was_accepted,
+        } => Err(TransferError::Status {
+            status,
+            phrase,
+            was_accepted,
+        }),
+        TransferOutcome::Unsubscribed => Err(TransferError::Unsubscribed),
+        TransferOutcome::TimedOut => Err(TransferError::TimedOut),
+    };
+    // First, so that a requester finds the outcome in the record.
+    services.record_transfer_end(call, transfer_status(&result));
+    for requester in requesters {
+        // The requester may have disconnected.
+        let _ = requester.send(result.clone());
+    }
+    let step = result.map_or(TransferStep::Failed, |_| TransferStep::Completed);
+    services.report_transfer(call, step);
 }
 
 /// Refuses a NOTIFY that reports no progress of a REFER.
@@ -305,19 +225,6 @@ fn with_dialog_secret(request: &TransferRequest, services: &Services) -> Transfe
     }
 }
 
-/// The step that an outcome is reported as.
-fn last_step(outcome: TransferOutcome) -> Step {
-    match outcome {
-        TransferOutcome::Completed | TransferOutcome::CallEnded => Step::Completed,
-        TransferOutcome::CallGone
-        | TransferOutcome::Refused(_)
-        | TransferOutcome::Unanswered
-        | TransferOutcome::Failed(_)
-        | TransferOutcome::Unsubscribed
-        | TransferOutcome::TimedOut => Step::Failed,
-    }
-}
-
 /// The REFER of a request.
 pub(super) fn refer(request: &TransferRequest, services: &Services) -> DialogRequest {
     let request = with_dialog_secret(request, services);
@@ -334,7 +241,7 @@ pub(super) fn refer(request: &TransferRequest, services: &Services) -> DialogReq
 }
 
 /// The reason phrase in a `message/sipfrag`.
-fn phrase(body: &[u8]) -> Box<str> {
+pub(super) fn phrase(body: &[u8]) -> Box<str> {
     let line = body.split(|octet| matches!(octet, b'\r' | b'\n')).next();
     let line = String::from_utf8_lossy(line.unwrap_or_default());
     let phrase = line.splitn(3, ' ').nth(2).unwrap_or_default();

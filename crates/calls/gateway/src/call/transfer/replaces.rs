@@ -8,7 +8,7 @@
 use std::net::SocketAddr;
 
 use tandem_call::{Input, NotReplaced, ReplacesTarget};
-use tandem_model::{ReasonCode, attribute};
+use tandem_model::{CallId, ReasonCode, attribute};
 use tandem_rtp_proto::sdp::{AudioStream, Session as Description};
 use tandem_sip_proto::{ALLOW, Dialog, DialogClient, Message, Replaces, Reply};
 
@@ -64,7 +64,7 @@ fn replace_if_allowed(
     cx: &mut CallContext<'_>,
 ) {
     let invite = intake.request();
-    let tag = own_tag(call, cx.services);
+    let tag = own_tag(&call.id, &mut call.side, cx.services);
     let claimant = Claimant::of_replaces(cx.services, invite.flow, &replaces.to_tag, &tag);
     let is_transfer = claimant.is_own_transfer(invite.message, &cx.endpoint.refused_networks());
     let has_authority = is_transfer || claimant.controls(call.profile(), call.peer.addresses());
@@ -87,12 +87,12 @@ fn replace_if_allowed(
 }
 
 /// The tag of the call's dialog, which may be older than the vault key. A call without such a tag gets a new one.
-fn own_tag(call: &mut LiveCall, services: &Services) -> String {
-    let tag = call.side.local_tag();
+fn own_tag(call: &CallId, side: &mut Side, services: &Services) -> String {
+    let tag = side.local_tag();
     if services.tags().has_secret(tag.as_bytes()) {
         return tag.into();
     }
-    services.tags().of(call.id.as_str())
+    services.tags().of(call.as_str())
 }
 
 /// The call to replace, and the field that names it. `is_transfer` if this node has sent the INVITE for a phone's REFER.
@@ -111,18 +111,10 @@ fn find_replaced(
     let value = field.filter(|_| more.is_none()).map(|(_, value)| value);
     let replaces = Replaces::parse(value.ok_or_else(broken)?).map_err(|_| broken())?;
     let (slot, target) = replaces_target(&replaces, cx);
-    let target = match target {
-        // RFC 3891 §3 forbids this for a ringing inbound call, to protect its caller. Here that caller has itself asked
-        // for the transfer, so the call is treated like one that may be replaced.
-        ReplacesTarget::RingingInbound if is_transfer => ReplacesTarget::RingingOutbound,
-        // 481 in place of 603, so that the transfer can tell an ended call from a target that declines.
-        ReplacesTarget::Ended if is_transfer => ReplacesTarget::Unknown,
-        ReplacesTarget::Unknown
-        | ReplacesTarget::Ended
-        | ReplacesTarget::RingingInbound
-        | ReplacesTarget::RingingOutbound
-        | ReplacesTarget::Unconfirmed
-        | ReplacesTarget::Confirmed => target,
+    let target = if is_transfer {
+        target.for_own_transfer()
+    } else {
+        target
     };
     target
         .check_replace(replaces.is_early_only)
@@ -159,16 +151,10 @@ fn replaces_target(replaces: &Replaces, cx: &CallContext<'_>) -> (Option<Slot>, 
     {
         return (None, ReplacesTarget::Unknown);
     }
-
-    let target = match (&call.side, call.is_answered()) {
-        (Side::Inbound(_), false) => ReplacesTarget::RingingInbound,
-        (Side::Outbound(_), false) => ReplacesTarget::RingingOutbound,
-        // A frozen call is being handed to another gateway. That one has the old dialog, and the new peer would be
-        // dropped without a BYE.
-        (_, true) if call.failover.is_frozen() => ReplacesTarget::Unconfirmed,
-        (_, true) if cx.calls.awaits_first_ack(&call.side) => ReplacesTarget::Unconfirmed,
-        (_, true) => ReplacesTarget::Confirmed,
-    };
+    // A frozen call is being handed to another gateway. That one has the old dialog, and the new peer would be dropped
+    // without a BYE.
+    let may_send_bye = !call.failover.is_frozen() && !cx.calls.awaits_first_ack(&call.side);
+    let target = ReplacesTarget::from_call(&call.state_machine, may_send_bye);
     (Some(slot), target)
 }
 
@@ -286,7 +272,7 @@ fn replace(
     }
     let timer = call.session.begin(cx.now);
     let contact = call.side.contact(call.peer.flow());
-    let tag = own_tag(call, cx.services);
+    let tag = own_tag(&call.id, &mut call.side, cx.services);
     let mut reply = Reply::new(200)
         .to_tag(&tag)
         .header("Contact", &contact)

@@ -7,18 +7,6 @@ use tandem_sip_proto::Uri;
 /// Characters that the user of a SIP URI may have beside letters and digits (RFC 3261 §25.1).
 const USER_MARKS: &[u8] = b"-_.!~*'()&=+$,;/%";
 
-/// Whether a response to REFER may object to the scheme in Refer-To. RFC 3261 §8.2.2.1 has 416 for that, but Asterisk's
-/// PJSIP answers 400, and others treat the target as unknown or unsupported. A peer that forbids transfers is not asked again.
-pub(super) fn may_refuse_scheme(status: u16, phrase: &[u8]) -> bool {
-    // Asterisk's chan_sip answers "603 Declined (Non sip: uri)".
-    let names_uri = || {
-        String::from_utf8_lossy(phrase)
-            .to_ascii_lowercase()
-            .contains("sip: uri")
-    };
-    matches!(status, 400 | 404 | 416 | 484 | 488 | 501) || (status == 603 && names_uri())
-}
-
 /// The Refer-To for a `tel` URI at the host of `domain` (RFC 3261 §19.1.6); `None` if `target` is another URI. `peer` takes
 /// the place of a host that names no server.
 pub(super) fn sip_target(
@@ -91,14 +79,6 @@ mod tests {
             let expected = expected.map(|address| format!("<sip:{address};user=phone>"));
             let domain = Uri::parse(domain.as_bytes()).ok();
             assert_eq!(sip_target(target, domain, peer), expected, "{target}");
-        }
-    }
-
-    #[test]
-    fn refusal_of_the_transfer_itself_is_final() {
-        assert!(may_refuse_scheme(603, b"Declined (Non sip: uri)"));
-        for status in [202, 403, 405, 481, 486, 603] {
-            assert!(!may_refuse_scheme(status, b"Declined"), "{status}");
         }
     }
 }
