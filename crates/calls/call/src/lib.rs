@@ -18,6 +18,7 @@ mod pin_entry;
 mod referral;
 mod replaces;
 mod resumption;
+pub mod ringing;
 mod transfer;
 mod wait;
 

@@ -10,7 +10,6 @@ mod callees;
 pub(super) mod dial;
 mod dial_callees;
 pub(super) mod emergency;
-mod loop_guard;
 pub(crate) mod revocation;
 pub(super) mod transfer;
 
@@ -18,6 +17,7 @@ use std::time::Instant;
 
 use slotmap::SparseSecondaryMap;
 use tandem_audio::Sound;
+use tandem_call::ringing::{Admission, LoopGuard, Parties, Response};
 use tandem_call::{Input, RingOutcome};
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
@@ -32,7 +32,6 @@ use tandem_telemetry::spans;
 use tokio::sync::oneshot;
 
 use self::callees::Callees;
-use self::loop_guard::{Admission, LoopGuard, Parties, Response};
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
@@ -52,7 +51,7 @@ pub(crate) struct Ringing {
     callers: SparseSecondaryMap<Slot, PendingRing>,
     /// The rings that `loop_guard` has queued.
     queued: SparseSecondaryMap<Slot, (RingSteps, Purpose)>,
-    loop_guard: LoopGuard,
+    loop_guard: LoopGuard<Slot>,
     /// Branches that have won, with the requester that waits until they are in their room.
     connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
     /// Transferred calls that are not yet in the room of their target. Until then, the room cannot end the target with them.

@@ -8,10 +8,8 @@ use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use slotmap::SparseSecondaryMap;
+use slotmap::{Key, SparseSecondaryMap};
 use tandem_model::ProjectId;
-
-use crate::slot::Slot;
 
 /// The most calls of a thread between the same parties that ring before one of them is answered.
 const INITIAL_LIMIT: usize = 32;
@@ -22,15 +20,15 @@ const MAX_WAIT: Duration = Duration::from_secs(20);
 
 /// The values that the calls of a loop have in common.
 #[derive(PartialEq, Eq, Hash)]
-pub(super) struct Parties {
-    pub(super) project: ProjectId,
-    pub(super) caller: Box<str>,
-    pub(super) called: Box<str>,
+pub struct Parties {
+    pub project: ProjectId,
+    pub caller: Box<str>,
+    pub called: Box<str>,
 }
 
 /// The decision on a call that wants to ring its callees.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Admission {
+pub enum Admission {
     Ring,
     /// The call waits until [`LoopGuard::finish`] or [`LoopGuard::expire`] returns it.
     Queue,
@@ -39,25 +37,25 @@ pub(super) enum Admission {
 
 /// The final response of a call's callees.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Response {
+pub enum Response {
     Answer,
     Rejection,
 }
 
 /// The calls of one SIP thread that ring callees, or are queued for it. The limit on calls bounds them.
 #[derive(Default)]
-pub(super) struct LoopGuard {
-    groups: HashMap<Arc<Parties>, Group>,
-    parties: SparseSecondaryMap<Slot, Arc<Parties>>,
+pub struct LoopGuard<K: Key> {
+    groups: HashMap<Arc<Parties>, Group<K>>,
+    parties: SparseSecondaryMap<K, Arc<Parties>>,
     /// No group expires before this time.
     next_check: Option<Instant>,
 }
 
-impl LoopGuard {
+impl<K: Key> LoopGuard<K> {
     /// Decides on a call. One above the limit is refused at once unless it `may_queue`.
-    pub(super) fn admit(
+    pub fn admit(
         &mut self,
-        slot: Slot,
+        slot: K,
         parties: Parties,
         may_queue: bool,
         now: Instant,
@@ -73,7 +71,7 @@ impl LoopGuard {
     }
 
     /// Forgets a call whose callees have responded, and returns the queued calls that may ring now.
-    pub(super) fn finish(&mut self, slot: Slot, response: Response, now: Instant) -> Vec<Slot> {
+    pub fn finish(&mut self, slot: K, response: Response, now: Instant) -> Vec<K> {
         let released = self
             .parties
             .get(slot)
@@ -85,7 +83,7 @@ impl LoopGuard {
 
     /// Forgets a call that rings or is queued. No queued call takes its place: a loop whose caller has hung up would
     /// grow at its end as fast as it is cancelled at its start.
-    pub(super) fn abandon(&mut self, slot: Slot) {
+    pub fn abandon(&mut self, slot: K) {
         if let Some(parties) = self.parties.remove(slot)
             && let Some(group) = self.groups.get_mut(&parties)
         {
@@ -98,12 +96,12 @@ impl LoopGuard {
     }
 
     /// The time at which [`Self::expire`] is due.
-    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+    pub fn poll_timeout(&self) -> Option<Instant> {
         self.next_check
     }
 
     /// Forgets and returns the queued calls that are taken for part of a loop.
-    pub(super) fn expire(&mut self, now: Instant) -> Vec<Slot> {
+    pub fn expire(&mut self, now: Instant) -> Vec<K> {
         if self.next_check.is_none_or(|due| now < due) {
             return Vec::new();
         }
@@ -124,19 +122,19 @@ impl LoopGuard {
 
 /// The calls between the same parties.
 #[derive(Default)]
-struct Group {
-    ringing: HashSet<Slot>,
+struct Group<K> {
+    ringing: HashSet<K>,
     /// The number of calls that may ring beyond [`INITIAL_LIMIT`], because callees answer.
     allowance: usize,
-    queue: VecDeque<Slot>,
+    queue: VecDeque<K>,
     /// The time at which the queue began, or last moved.
     stalled_since: Option<Instant>,
     /// The calls that rang when a loop was found. An answer to them proves nothing: it may be this node's own fallback.
-    suspects: HashSet<Slot>,
+    suspects: HashSet<K>,
 }
 
-impl Group {
-    fn admit(&mut self, slot: Slot, may_queue: bool, now: Instant) -> Admission {
+impl<K: Key> Group<K> {
+    fn admit(&mut self, slot: K, may_queue: bool, now: Instant) -> Admission {
         if self.queue.is_empty() && self.ringing.len() < INITIAL_LIMIT + self.allowance {
             self.ringing.insert(slot);
             return Admission::Ring;
@@ -151,14 +149,14 @@ impl Group {
         Admission::Queue
     }
 
-    fn remove(&mut self, slot: Slot) {
+    fn remove(&mut self, slot: K) {
         self.suspects.remove(&slot);
         if !self.ringing.remove(&slot) {
             self.queue.retain(|queued| *queued != slot);
         }
     }
 
-    fn release(&mut self, response: Response, now: Instant) -> Vec<Slot> {
+    fn release(&mut self, response: Response, now: Instant) -> Vec<K> {
         if !self.suspects.is_empty() {
             return Vec::new();
         }
@@ -183,7 +181,7 @@ impl Group {
     }
 
     /// Returns the queued calls.
-    fn declare_loop(&mut self) -> VecDeque<Slot> {
+    fn declare_loop(&mut self) -> VecDeque<K> {
         self.allowance = 0;
         self.suspects.clone_from(&self.ringing);
         std::mem::take(&mut self.queue)
@@ -196,12 +194,12 @@ impl Group {
 
 #[cfg(test)]
 mod tests {
-    use slotmap::SlotMap;
+    use slotmap::{DefaultKey as Slot, SlotMap};
 
     use super::*;
 
     struct Bench {
-        guard: LoopGuard,
+        guard: LoopGuard<Slot>,
         slots: SlotMap<Slot, ()>,
         now: Instant,
     }
