@@ -1,14 +1,12 @@
-//! Rings several callees for one answer, at any gateways.
+//! Rings several callees for one answer, at any gateways, by carrying out the outputs of a [`Fork`].
 //!
-//! Each *branch* is an outbound call. Only this module connects a branch to the room, so two phones that answer at the
-//! same moment cannot both win.
-//!
-//! The callees ring in *steps*, one after the other. To *settle* a branch is to connect or end it. The *lead*, if there
-//! is one, is the branch that is in the room while it rings, and represents all branches there.
+//! Each *branch* is an outbound call. To *settle* a branch is to connect or end it. The *lead*, if there is one, is the
+//! branch that is in the room while it rings, and represents all branches there.
 
 use futures::future::{BoxFuture, join_all};
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt as _, StreamExt as _};
+use tandem_call::ringing::{Fork, ForkInput, ForkOutput};
 use tandem_consensus::NodeId;
 use tandem_model::{BranchRole, CallId, ReasonCode};
 use tandem_registrar_io::phones::PhoneRegistry;
@@ -49,11 +47,9 @@ pub(crate) struct Ring<'a> {
     outbound: &'a Outbound,
     phones: &'a PhoneRegistry,
     events: FuturesUnordered<BoxFuture<'a, Event>>,
-    unsettled: Vec<Branch>,
     forwardings: Forwardings,
     /// Resolves with the reason if the ringing must stop.
     stop: BoxFuture<'static, ReasonCode>,
-    is_stopped: bool,
     /// Changes when a step is over. Its branches that still wait in the queue of their trunk are then not placed.
     step_over: watch::Sender<()>,
     /// Receives the lead once it is in the room.
@@ -71,10 +67,8 @@ impl<'a> Ring<'a> {
             outbound,
             phones,
             events: FuturesUnordered::new(),
-            unsettled: Vec::new(),
             forwardings: Forwardings::default(),
             stop,
-            is_stopped: false,
             step_over: watch::Sender::new(()),
             lead,
         }
@@ -86,23 +80,37 @@ impl<'a> Ring<'a> {
         steps: RingSteps,
         report: impl FnOnce(Result<Branch, PlaceError>),
     ) {
-        let mut failure = CallFailed::unavailable(ReasonCode::NotRegistered).into();
-        for step in steps {
-            let mut calls = step.calls(self.phones).await;
-            calls.retain(|call| !self.forwardings.has_reached(call));
-            self.place(calls);
-            if let Some(winner) = self.first_answer(&mut failure).await {
-                tracing::debug!(call = %winner.id, node = winner.node, "branch answered first");
-                // Reported first, so that the caller does not wait until the other branches have ended.
-                report(Ok(winner));
-                return self.end_branches(ReasonCode::AnsweredElsewhere).await;
-            }
-            self.end_branches(failure.reason()).await;
-            if self.is_stopped {
-                break;
+        let mut fork = Fork::new(steps);
+        let mut report = Some(report);
+        loop {
+            match fork.poll_output() {
+                Some(ForkOutput::Place(step)) => {
+                    let mut calls = step.calls(self.phones).await;
+                    calls.retain(|call| !self.forwardings.has_reached(call));
+                    self.place(calls);
+                }
+                Some(ForkOutput::Connect(branch)) => {
+                    if let Some(call) = settle(self.outbound, &branch, Settlement::Connect).await {
+                        tracing::debug!(call = %branch.id, node = branch.node, "branch answered first");
+                        fork.handle(ForkInput::Connected(Branch { call, ..branch }));
+                    }
+                }
+                Some(ForkOutput::Report(result)) => {
+                    let report = report.take().expect("a fork reports once");
+                    report(result.map_err(|(reason, error)| {
+                        error.unwrap_or_else(|| CallFailed::unavailable(reason).into())
+                    }));
+                }
+                Some(ForkOutput::End(branches, reason)) => {
+                    self.step_over.send_replace(());
+                    let outbound = self.outbound;
+                    let end = Settlement::End(reason);
+                    join_all(branches.iter().map(|branch| settle(outbound, branch, end))).await;
+                }
+                None if fork.is_over() => return,
+                None => fork.handle(self.next_input(fork.is_ringing()).await),
             }
         }
-        report(Err(failure));
     }
 
     fn place(&mut self, step: Vec<OutboundRequest>) {
@@ -126,53 +134,36 @@ impl<'a> Ring<'a> {
         }
     }
 
-    /// Connects the first branch that is answered. `failure` keeps the most informative failure.
-    async fn first_answer(&mut self, failure: &mut PlaceError) -> Option<Branch> {
-        while !self.is_stopped {
+    /// Waits for the next event. While the step `is_ringing`, it also follows forwardings, and notices the stop.
+    async fn next_input(&mut self, is_ringing: bool) -> ForkInput<Branch, PlaceError> {
+        loop {
             let event = tokio::select! {
                 // A caller that has hung up must not be connected, even if an answer is waiting.
                 biased;
-                reason = &mut self.stop => {
-                    self.is_stopped = true;
-                    *failure = CallFailed::unavailable(reason).into();
-                    break;
-                }
-                event = self.events.next() => event?,
+                reason = &mut self.stop, if is_ringing => return ForkInput::Cancelled(reason),
+                event = self.events.next() => event,
             };
-            if let Some(request) = self.forwarded(&event) {
+            let Some(event) = event else {
+                return ForkInput::Idle;
+            };
+            if is_ringing && let Some(request) = self.forwarded(&event) {
                 let calls = RingStep::All(vec![request]).calls(self.phones).await;
                 self.place(calls);
                 continue;
             }
-            match event {
+            return match event {
                 Event::Placed {
                     id,
                     is_lead,
                     result: Ok(ringing),
-                } => self.await_outcome(id, is_lead, ringing),
-                // If this branch cannot be connected, it stays unsettled and the others ring on.
-                Event::Outcome(branch, Ok(())) => {
-                    if let Some(call) = self
-                        .outbound
-                        .settle(branch.node, &branch.id, Settlement::Connect)
-                        .await
-                    {
-                        self.unsettled.retain(|other| other.id != branch.id);
-                        return Some(Branch { call, ..branch });
-                    }
-                }
+                } => ForkInput::Placed(self.await_outcome(id, is_lead && is_ringing, ringing)),
+                Event::Outcome(branch, Ok(())) => ForkInput::Answered(branch),
                 Event::Placed {
                     result: Err(error), ..
                 }
-                | Event::Outcome(_, Err(error)) => {
-                    self.is_stopped = stops_all(error.reason());
-                    if self.is_stopped || rank(&error) >= rank(failure) {
-                        *failure = error;
-                    }
-                }
-            }
+                | Event::Outcome(_, Err(error)) => ForkInput::Failed(error.reason(), error),
+            };
         }
-        None
     }
 
     /// The call that takes the place of a branch whose phone has forwarded it.
@@ -193,7 +184,7 @@ impl<'a> Ring<'a> {
         Some(request)
     }
 
-    fn await_outcome(&mut self, id: CallId, is_lead: bool, ringing: RingingCall) {
+    fn await_outcome(&mut self, id: CallId, is_lead: bool, ringing: RingingCall) -> Branch {
         let branch = Branch {
             node: ringing.node,
             id,
@@ -203,56 +194,17 @@ impl<'a> Ring<'a> {
             // The requester may have disconnected.
             let _ = requester.send(branch.clone());
         }
-        self.unsettled.push(branch.clone());
+        let placed = branch.clone();
         self.events.push(
             ringing
                 .answer
                 .map(|outcome| Event::Outcome(branch, outcome))
                 .boxed(),
         );
-    }
-
-    /// Ends all branches, also those that are still being placed.
-    async fn end_branches(&mut self, reason: ReasonCode) {
-        let outbound = self.outbound;
-        self.step_over.send_replace(());
-        loop {
-            let branches = std::mem::take(&mut self.unsettled).into_iter();
-            join_all(branches.map(|branch| async move {
-                outbound
-                    .settle(branch.node, &branch.id, Settlement::End(reason))
-                    .await
-            }))
-            .await;
-            // A branch that is placed only now would ring on, so it is ended in the next round.
-            match self.events.next().await {
-                Some(Event::Placed {
-                    id,
-                    result: Ok(ringing),
-                    ..
-                }) => self.await_outcome(id, false, ringing),
-                Some(Event::Placed { .. } | Event::Outcome(..)) => {}
-                None => return,
-            }
-        }
+        placed
     }
 }
 
-/// Whether the lead was removed from the room, where it stands for all branches.
-fn stops_all(reason: ReasonCode) -> bool {
-    matches!(
-        reason,
-        ReasonCode::Removed | ReasonCode::RoomDeleted | ReasonCode::OtherPartyHangup
-    )
-}
-
-/// A phone that rang tells the caller more than one that refused, and a refusal tells more than a phone that was not
-/// reached.
-fn rank(error: &PlaceError) -> (bool, bool, bool) {
-    let reason = error.reason();
-    (
-        reason == ReasonCode::NoAnswer,
-        matches!(reason, ReasonCode::Busy | ReasonCode::Declined),
-        reason != ReasonCode::NotRegistered,
-    )
+async fn settle(outbound: &Outbound, branch: &Branch, how: Settlement) -> Option<PlacedCall> {
+    outbound.settle(branch.node, &branch.id, how).await
 }

@@ -1,5 +1,5 @@
 //! Runs the ringing of several callees for one answer as a task, so that SIP threads and API requests can start and
-//! stop it. `ring.rs` has the logic.
+//! stop it. `ring.rs` places and settles the calls.
 //!
 //! Each outbound call of such a *ring* is a *branch*. The *lead* is the branch that is in the room while it rings.
 

@@ -53,13 +53,7 @@ pub struct LoopGuard<K: Key> {
 
 impl<K: Key> LoopGuard<K> {
     /// Decides on a call. One above the limit is refused at once unless it `may_queue`.
-    pub fn admit(
-        &mut self,
-        slot: K,
-        parties: Parties,
-        may_queue: bool,
-        now: Instant,
-    ) -> Admission {
+    pub fn admit(&mut self, slot: K, parties: Parties, may_queue: bool, now: Instant) -> Admission {
         let parties = Arc::new(parties);
         let group = self.groups.entry(Arc::clone(&parties)).or_default();
         let admission = group.admit(slot, may_queue, now);
