@@ -1,6 +1,7 @@
 //! The outcomes of placing an outbound call.
 
 use futures::future::BoxFuture;
+use tandem_call::ringing::Failure;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::Unplaced;
 use tandem_model::ReasonCode;
@@ -32,10 +33,16 @@ impl PlaceError {
     /// The reason code.
     #[must_use]
     pub fn reason(&self) -> ReasonCode {
+        self.failure().reason()
+    }
+
+    /// The error without its texts.
+    #[must_use]
+    pub fn failure(&self) -> Failure {
         match self {
-            Self::Unplaced(unplaced) => unplaced.reason,
-            Self::Failed(failed) => failed.reason,
-            Self::Unknown { .. } => ReasonCode::GatewaysAway,
+            Self::Unplaced(unplaced) => Failure::Unplaced(unplaced.reason),
+            Self::Failed(failed) => Failure::Ended(failed.reason, failed.sip_status),
+            Self::Unknown { .. } => Failure::Unplaced(ReasonCode::GatewaysAway),
         }
     }
 }

@@ -26,9 +26,9 @@ pub struct Ringer {
     tasks: Spawner,
 }
 
-/// Stops the ringing when it is dropped.
+/// Stops the ringing when it is dropped. A branch that is being connected still wins.
 #[must_use]
-pub struct RingHandle(Option<oneshot::Sender<()>>);
+pub struct RingHandle(oneshot::Sender<()>);
 
 impl RingHandle {
     /// The future resolves with `reason` when the handle is dropped.
@@ -41,18 +41,13 @@ impl RingHandle {
                 Err(_) => reason,
             }
         };
-        (Self(Some(sender)), stop.boxed())
+        (Self(sender), stop.boxed())
     }
 
     /// Lets the callees ring on without their requester.
     pub fn detach(self) {
         // The ringing may be over.
-        let _ = self.0.map(|sender| sender.send(()));
-    }
-
-    /// Stops the ringing. A branch that is being connected still wins.
-    pub fn stop(&mut self) {
-        self.0 = None;
+        let _ = self.0.send(());
     }
 }
 

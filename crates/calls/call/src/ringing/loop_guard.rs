@@ -21,14 +21,17 @@ const MAX_WAIT: Duration = Duration::from_secs(20);
 /// The values that the calls of a loop have in common.
 #[derive(PartialEq, Eq, Hash)]
 pub struct Parties {
+    /// The project of the call.
     pub project: ProjectId,
+    /// The calling number.
     pub caller: Box<str>,
+    /// The dialled number.
     pub called: Box<str>,
 }
 
 /// The decision on a call that wants to ring its callees.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Admission {
+pub(super) enum Admission {
     Ring,
     /// The call waits until [`LoopGuard::finish`] or [`LoopGuard::expire`] returns it.
     Queue,
@@ -37,14 +40,14 @@ pub enum Admission {
 
 /// The final response of a call's callees.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Response {
+pub(super) enum Response {
     Answer,
     Rejection,
 }
 
 /// The calls of one SIP thread that ring callees, or are queued for it. The limit on calls bounds them.
 #[derive(Default)]
-pub struct LoopGuard<K: Key> {
+pub(super) struct LoopGuard<K: Key> {
     groups: HashMap<Arc<Parties>, Group<K>>,
     parties: SparseSecondaryMap<K, Arc<Parties>>,
     /// No group expires before this time.
@@ -53,7 +56,13 @@ pub struct LoopGuard<K: Key> {
 
 impl<K: Key> LoopGuard<K> {
     /// Decides on a call. One above the limit is refused at once unless it `may_queue`.
-    pub fn admit(&mut self, slot: K, parties: Parties, may_queue: bool, now: Instant) -> Admission {
+    pub(super) fn admit(
+        &mut self,
+        slot: K,
+        parties: Parties,
+        may_queue: bool,
+        now: Instant,
+    ) -> Admission {
         let parties = Arc::new(parties);
         let group = self.groups.entry(Arc::clone(&parties)).or_default();
         let admission = group.admit(slot, may_queue, now);
@@ -65,7 +74,7 @@ impl<K: Key> LoopGuard<K> {
     }
 
     /// Forgets a call whose callees have responded, and returns the queued calls that may ring now.
-    pub fn finish(&mut self, slot: K, response: Response, now: Instant) -> Vec<K> {
+    pub(super) fn finish(&mut self, slot: K, response: Response, now: Instant) -> Vec<K> {
         let released = self
             .parties
             .get(slot)
@@ -77,7 +86,7 @@ impl<K: Key> LoopGuard<K> {
 
     /// Forgets a call that rings or is queued. No queued call takes its place: a loop whose caller has hung up would
     /// grow at its end as fast as it is cancelled at its start.
-    pub fn abandon(&mut self, slot: K) {
+    pub(super) fn abandon(&mut self, slot: K) {
         if let Some(parties) = self.parties.remove(slot)
             && let Some(group) = self.groups.get_mut(&parties)
         {
@@ -90,12 +99,12 @@ impl<K: Key> LoopGuard<K> {
     }
 
     /// The time at which [`Self::expire`] is due.
-    pub fn poll_timeout(&self) -> Option<Instant> {
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
         self.next_check
     }
 
     /// Forgets and returns the queued calls that are taken for part of a loop.
-    pub fn expire(&mut self, now: Instant) -> Vec<K> {
+    pub(super) fn expire(&mut self, now: Instant) -> Vec<K> {
         if self.next_check.is_none_or(|due| now < due) {
             return Vec::new();
         }

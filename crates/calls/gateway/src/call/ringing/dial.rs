@@ -5,14 +5,15 @@
 //! because its TwiML goes on.
 
 use tandem_call::Input;
+use tandem_call::ringing::Purpose;
 use tandem_model::{Dialtone, ReasonCode, attribute};
-use tandem_outbound::{Branch, PlaceError, RingStep};
+use tandem_outbound::{Branch, RingStep};
 use tandem_rtp_io::Toward;
 use tandem_twiml::{Address, Dial, Document, ScriptError, Verb};
 use tandem_usage::CallOwner;
 
+use super::bridge;
 use super::callees::Callees;
-use super::{Purpose, bridge};
 use crate::call::media::ringback;
 use crate::call::{CallContext, LiveCall, script};
 use crate::toll;
@@ -72,10 +73,7 @@ pub(in crate::call) fn begin(
     } else {
         vec![RingStep::All(requests)]
     };
-    if !cx
-        .ringing
-        .start_unless_looping(call.profile(), steps, Purpose::Dial, cx.node(), cx.now)
-    {
+    if !super::start_unless_looping(call.profile(), steps, Purpose::Dial, cx) {
         cx.services.notice(&call.id, ReasonCode::LoopDetected);
         script::dial::handle_failure(&mut call.script, &call.id, ReasonCode::LoopDetected, cx.now);
         return None;
@@ -152,7 +150,8 @@ fn check(
 
 /// Ends the callee's call: the ring if it is pending, and else through the room. Returns the resulting input.
 pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Input {
-    cx.ringing.stop_dial(call.slot);
+    cx.ringing.rings.handle_dial_end(call.slot);
+    super::carry_out(None, cx);
     set_ringback(call, false, cx);
     bridge::leave(&mut call.participant, &mut call.info, false, cx.services);
     call.participant
@@ -163,20 +162,15 @@ pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> I
 /// The callee has answered, or cannot be reached.
 pub(super) fn handle_outcome(
     call: &mut LiveCall,
-    result: &Result<Branch, PlaceError>,
+    result: Result<Branch, ReasonCode>,
     cx: &mut CallContext<'_>,
 ) {
     set_ringback(call, false, cx);
     match result {
-        Ok(branch) => script::dial::handle_answer(
-            &mut call.script,
-            branch.id.clone(),
-            call.details.now(),
-            cx.now,
-        ),
-        Err(error) => {
-            script::dial::handle_failure(&mut call.script, &call.id, error.reason(), cx.now)
+        Ok(branch) => {
+            script::dial::handle_answer(&mut call.script, branch.id, call.details.now(), cx.now)
         }
+        Err(reason) => script::dial::handle_failure(&mut call.script, &call.id, reason, cx.now),
     }
     call.feed(Input::SuspendWait(false), cx);
 }

@@ -1,4 +1,4 @@
-//! Calls to the phones of accounts.
+//! Calls to the phones of accounts: the adapter of [`Rings`], which decides.
 //!
 //! A call between two phones is two calls in one room. The caller's gateway lists the callees (`callees.rs`), and
 //! `tandem-outbound` rings them as *branches*, at the gateways that hold their flows. The first branch that is answered
@@ -17,13 +17,13 @@ use std::time::Instant;
 
 use slotmap::SparseSecondaryMap;
 use tandem_audio::Sound;
-use tandem_call::ringing::{Admission, LoopGuard, Parties, Response};
+use tandem_call::ringing::{Parties, Purpose, Rings, RingsOutput, RuleFallback, Verdict};
 use tandem_call::{Input, RingOutcome};
 use tandem_dispatch::BuiltInRule;
-use tandem_model::{Fallback, ParticipantSid, ReasonCode, RoomName};
+use tandem_model::{ParticipantSid, ReasonCode};
 use tandem_outbound::{
-    Branch, CallFailed, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps,
-    Ringer, Settlement, TransferError, Transferred,
+    Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Ringer,
+    Settlement,
 };
 use tandem_rtp_io::Music;
 use tandem_sip_io::CommandSender;
@@ -32,6 +32,7 @@ use tandem_telemetry::spans;
 use tokio::sync::oneshot;
 
 use self::callees::Callees;
+use self::transfer::AccountTransfer;
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
@@ -46,30 +47,22 @@ const LOOP_DETECTED: RingOutcome = RingOutcome::Failed(482, ReasonCode::LoopDete
 
 /// The calls of one SIP thread that wait for callees, or for their room.
 pub(crate) struct Ringing {
+    rings: Rings<Slot, RingSteps, Branch, Box<AccountTransfer>>,
     /// A task for each ring. Its branches are usually calls of this thread too, so it wakes no other.
     tasks: LocalTasks,
-    callers: SparseSecondaryMap<Slot, PendingRing>,
-    /// The rings that `loop_guard` has queued.
-    queued: SparseSecondaryMap<Slot, (RingSteps, Purpose)>,
-    loop_guard: LoopGuard<Slot>,
+    /// By the slot of the caller. Dropping one stops its ring.
+    handles: SparseSecondaryMap<Slot, RingHandle>,
     /// Branches that have won, with the requester that waits until they are in their room.
     connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
-    /// Transferred calls that are not yet in the room of their target. Until then, the room cannot end the target with them.
-    moving: SparseSecondaryMap<Slot, Branch>,
-    /// The sequence number of the last ring, by which the outcome of an earlier one is recognised.
-    sequence: u64,
 }
 
 impl Ringing {
     pub(crate) fn new(ringer: &Ringer, sender: CommandSender<GatewayCommand>) -> Self {
         Self {
+            rings: Rings::default(),
             tasks: ringer.local_tasks(move || RingCommand::Continue.post(&sender)),
-            callers: SparseSecondaryMap::default(),
-            queued: SparseSecondaryMap::default(),
-            loop_guard: LoopGuard::default(),
+            handles: SparseSecondaryMap::default(),
             connecting: SparseSecondaryMap::default(),
-            moving: SparseSecondaryMap::default(),
-            sequence: 0,
         }
     }
 
@@ -86,52 +79,17 @@ impl Ringing {
 
     /// Whether a call waits for callees, or for its room.
     pub(super) fn involves(&self, slot: Slot) -> bool {
-        self.purpose(slot).is_some()
-            || self.connecting.contains_key(slot)
-            || self.moving.contains_key(slot)
-    }
-
-    /// The purpose of a call's ring, also of a queued one.
-    fn purpose(&self, slot: Slot) -> Option<&Purpose> {
-        let ringing = self.callers.get(slot).map(|ring| &ring.purpose);
-        ringing.or_else(|| self.queued.get(slot).map(|(_, purpose)| purpose))
+        self.rings.involves(slot) || self.connecting.contains_key(slot)
     }
 
     /// The time at which [`refuse_loops`] is due.
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
-        self.loop_guard.poll_timeout()
+        self.rings.poll_timeout()
     }
 
     /// Notes that a call has entered its room.
     pub(super) fn entered(&mut self, slot: Slot) {
-        self.moving.remove(slot);
-    }
-
-    /// Stops the phones of a wait policy's fallback, because the wait is over.
-    pub(super) fn stop_wait_fallback(&mut self, slot: Slot) {
-        let ring = self.callers.get_mut(slot);
-        if let Some(PendingRing {
-            handle,
-            purpose: Purpose::WaitFallback,
-            ..
-        }) = ring
-        {
-            // The outcome is still needed: one of these phones may have ended the wait.
-            handle.stop();
-        }
-    }
-
-    /// Stops the callee of a `<Dial>`, if it still rings.
-    fn stop_dial(&mut self, slot: Slot) {
-        if matches!(self.purpose(slot), Some(Purpose::Dial)) {
-            self.stop(slot);
-        }
-    }
-
-    fn stop(&mut self, slot: Slot) {
-        self.callers.remove(slot);
-        self.queued.remove(slot);
-        self.loop_guard.abandon(slot);
+        self.rings.handle_entry(slot);
     }
 
     /// Reports that the branch that has won is in its room. Does nothing for other calls.
@@ -150,119 +108,87 @@ impl Ringing {
         }
     }
 
-    /// Rings callees for a call. An earlier ring of the call stops.
-    fn start(
-        &mut self,
-        call: CallProfile<'_>,
-        steps: RingSteps,
-        purpose: Purpose,
-        node: LocalNode<'_>,
-    ) {
-        self.stop(call.slot);
-        self.spawn(call, steps, purpose, node);
-    }
-
-    /// Like [`Self::start`], for callees that may lead straight back here. Returns `false` if the call is part of a loop.
-    fn start_unless_looping(
-        &mut self,
-        call: CallProfile<'_>,
-        steps: RingSteps,
-        purpose: Purpose,
-        node: LocalNode<'_>,
-        now: Instant,
-    ) -> bool {
-        self.stop(call.slot);
-        let parties = Parties {
-            project: call.id.project(),
-            caller: call.info.caller.clone(),
-            called: call.info.called.clone(),
-        };
-        // A wait policy may answer the calls of a loop meanwhile, which would look like the answer of a callee.
-        let may_queue = matches!(purpose, Purpose::Dial) || call.wait_policy().is_none();
-        match self.loop_guard.admit(call.slot, parties, may_queue, now) {
-            Admission::Ring => self.spawn(call, steps, purpose, node),
-            Admission::Queue => {
-                tracing::debug!(call = %call.id, "call is queued, as it may be part of a loop");
-                self.queued.insert(call.slot, (steps, purpose));
-            }
-            Admission::Refuse => return false,
-        }
-        true
-    }
-
     fn spawn(
         &mut self,
         call: CallProfile<'_>,
+        sequence: u64,
         steps: RingSteps,
-        purpose: Purpose,
         node: LocalNode<'_>,
     ) {
         tracing::debug!(call = %call.id, steps = steps.len(), "callees begin to ring");
-        self.sequence += 1;
-        let sequence = self.sequence;
         let slot = call.slot.number();
         let sender = node.command_sender.clone();
         // The call's own span must not be entered: it would end with the ringing.
         let _ringing = spans::ring(call.span).entered();
-        let handle = node
-            .services
-            .ringer
-            .ring(steps, &self.tasks, move |result| {
-                RingCommand::Outcome {
-                    slot,
-                    sequence,
-                    result,
-                }
-                .post(&sender);
-            });
-        self.callers.insert(
-            call.slot,
-            PendingRing {
+        let report = move |result| {
+            RingCommand::Outcome {
+                slot,
                 sequence,
-                handle,
-                purpose,
+                result,
+            }
+            .post(&sender)
+        };
+        let handle = node.services.ringer.ring(steps, &self.tasks, report);
+        self.handles.insert(call.slot, handle);
+    }
+}
+
+/// Carries out the outputs of [`Rings`]. `starting` is the call that has asked for a ring, and so is out of the table.
+fn carry_out(starting: Option<CallProfile<'_>>, cx: &mut CallContext<'_>) {
+    while let Some(output) = cx.ringing.rings.poll_output() {
+        match output {
+            RingsOutput::Start(caller, sequence, steps) => match starting {
+                Some(call) => cx.ringing.spawn(call, sequence, steps, cx.node()),
+                None => cx.with_call(caller, |call, cx| {
+                    cx.ringing.spawn(call.profile(), sequence, steps, cx.node());
+                }),
             },
-        );
-    }
-
-    /// Ends the ring with this sequence number. `None` if its call has ended, or has begun another ring.
-    fn finish(&mut self, slot: Slot, sequence: u64) -> Option<PendingRing> {
-        self.callers
-            .get(slot)
-            .filter(|ring| ring.sequence == sequence)?;
-        self.callers.remove(slot)
+            RingsOutput::Cancel(caller) => drop(cx.ringing.handles.remove(caller)),
+            RingsOutput::Dismiss(branch) => cx.services.ringer.dismiss(branch),
+        }
     }
 }
 
-struct PendingRing {
-    sequence: u64,
-    handle: RingHandle,
-    purpose: Purpose,
+/// Rings one callee for a call. An earlier ring of the call stops.
+fn start(
+    call: CallProfile<'_>,
+    callee: OutboundRequest,
+    purpose: Purpose<Box<AccountTransfer>>,
+    cx: &mut CallContext<'_>,
+) {
+    let steps = vec![RingStep::All(vec![callee])];
+    cx.ringing.rings.start(call.slot, purpose, steps);
+    carry_out(Some(call), cx);
 }
 
-/// The reason for which callees ring.
-enum Purpose {
-    /// The rule of an inbound call names them.
-    Rule,
-    /// They are the fallback of a wait policy.
-    WaitFallback,
-    /// The TwiML of the call names them.
-    Dial,
-    /// An API client transfers the peer.
-    Transfer(Box<AccountTransfer>),
-}
-
-/// A transfer to an account that an API client has requested.
-struct AccountTransfer {
-    /// The room in which the peer meets the phone. Its name is also the id of their bridge.
-    room: RoomName,
-    requester: oneshot::Sender<Result<Transferred, TransferError>>,
+/// Rings callees that may lead straight back here. Returns `false` if the call is part of a loop.
+fn start_unless_looping(
+    call: CallProfile<'_>,
+    steps: RingSteps,
+    purpose: Purpose<Box<AccountTransfer>>,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    let parties = Parties {
+        project: call.id.project(),
+        caller: call.info.caller.clone(),
+        called: call.info.called.clone(),
+    };
+    // A wait policy may answer the calls of a loop meanwhile, which would look like the answer of a callee.
+    let may_queue = matches!(purpose, Purpose::Dial) || call.wait_policy().is_none();
+    let rings = &mut cx.ringing.rings;
+    let is_admitted =
+        rings.start_unless_looping(call.slot, purpose, steps, parties, may_queue, cx.now);
+    carry_out(Some(call), cx);
+    if is_admitted && !cx.ringing.handles.contains_key(call.slot) {
+        tracing::debug!(call = %call.id, "call is queued, as it may be part of a loop");
+    }
+    is_admitted
 }
 
 /// Rings the callees of a call's rule. Returns the outcome if it is known at once.
 pub(super) fn ring_callees(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
     let input = start_rule(call, cx);
-    if is_emergency(call) {
+    if is_emergency(call.profile()) {
         emergency::report_dialled(&call.id, cx.services);
         if let Some(Input::Rung(RingOutcome::Failed(_, reason))) = input {
             emergency::report_failed(&call.id, reason);
@@ -271,24 +197,22 @@ pub(super) fn ring_callees(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opt
     input
 }
 
-fn is_emergency(call: &LiveCall) -> bool {
-    call.profile().built_in_rule() == Some(BuiltInRule::Emergency)
+fn is_emergency(call: CallProfile<'_>) -> bool {
+    call.built_in_rule() == Some(BuiltInRule::Emergency)
+}
+
+/// Puts a caller into the bridge that has its id, where its callee will join it.
+fn open_bridge(call: &mut LiveCall, services: &Services) {
+    let id = call.id.as_str();
+    bridge::join(id, &mut call.participant, &mut call.info, services);
 }
 
 fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
-    bridge::join(
-        call.id.as_str(),
-        &mut call.participant,
-        &mut call.info,
-        cx.services,
-    );
+    open_bridge(call, cx.services);
     let Some(steps) = Callees::of(call.profile(), cx.node()).and_then(Callees::of_rule) else {
         return Some(Input::Rung(RingOutcome::Failed(404, ReasonCode::NoRule)));
     };
-    if !cx
-        .ringing
-        .start_unless_looping(call.profile(), steps, Purpose::Rule, cx.node(), cx.now)
-    {
+    if !start_unless_looping(call.profile(), steps, Purpose::Rule, cx) {
         return Some(Input::Rung(LOOP_DETECTED));
     }
     set_rule_ringback(call.profile(), true, &call.media, cx.services);
@@ -301,24 +225,14 @@ pub(super) fn ring_wait_fallback(
     account: &str,
     cx: &mut CallContext<'_>,
 ) -> bool {
-    bridge::join(
-        call.id.as_str(),
-        &mut call.participant,
-        &mut call.info,
-        cx.services,
-    );
+    open_bridge(call, cx.services);
     let Some(mut request) =
         Callees::of(call.profile(), cx.node()).and_then(|callees| callees.named(account))
     else {
         return false;
     };
     request.owner = call.profile().fallback_owner();
-    cx.ringing.start(
-        call.profile(),
-        vec![RingStep::All(vec![request])],
-        Purpose::WaitFallback,
-        cx.node(),
-    );
+    start(call.profile(), request, Purpose::WaitFallback, cx);
     true
 }
 
@@ -328,19 +242,18 @@ pub(super) fn ring_fallback_number(
     mut request: OutboundRequest,
     cx: &mut CallContext<'_>,
 ) {
-    bridge::join(
-        call.id.as_str(),
-        &mut call.participant,
-        &mut call.info,
-        cx.services,
-    );
+    open_bridge(call, cx.services);
     let attributes = bridge::attributes_of_callee(call.id.as_str(), &call.id);
     request.participant.attributes.extend(attributes);
     request.participant.dialtone = None;
     request.ends_with_asker = true;
-    let steps = vec![RingStep::All(vec![request])];
-    cx.ringing
-        .start(call.profile(), steps, Purpose::WaitFallback, cx.node());
+    start(call.profile(), request, Purpose::WaitFallback, cx);
+}
+
+/// Stops the phones of a wait policy's fallback, because the wait is over.
+pub(super) fn stop_wait_fallback(caller: Slot, cx: &mut CallContext<'_>) {
+    cx.ringing.rings.handle_wait_end(caller);
+    carry_out(None, cx);
 }
 
 /// Starts or stops ringback for a caller that was answered for its PIN, and so gets no 180. A wait policy has its own
@@ -368,50 +281,41 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
             slot,
             sequence,
             result,
-        } => {
-            let slot = Slot::of(slot);
-            if let Some(ring) = cx.ringing.finish(slot, sequence) {
-                release_queued(slot, &result, cx);
-                cx.with_call(slot, |call, cx| {
-                    handle_outcome(call, ring.purpose, result, cx)
-                });
-            } else if let Ok(branch) = result {
-                // A phone has answered, but its caller has hung up or begun another ring.
-                cx.services.ringer.dismiss(branch);
-            }
-        }
+        } => handle_outcome(Slot::of(slot), sequence, result, cx),
     }
 }
 
-/// Starts the queued rings that the outcome of this call's ring has shown to be no loop.
-fn release_queued(slot: Slot, outcome: &Result<Branch, PlaceError>, cx: &mut CallContext<'_>) {
-    let response = match outcome.as_ref().map_err(PlaceError::reason) {
-        Ok(_) => Response::Answer,
-        Err(ReasonCode::NoAnswer | ReasonCode::Cancelled) => {
-            return cx.ringing.loop_guard.abandon(slot);
-        }
-        Err(_) => Response::Rejection,
-    };
-    for released in cx.ringing.loop_guard.finish(slot, response, cx.now) {
-        cx.with_call(released, |call, cx| {
-            if let Some((steps, purpose)) = cx.ringing.queued.remove(released) {
-                cx.ringing.spawn(call.profile(), steps, purpose, cx.node());
-            }
-        });
+fn handle_outcome(
+    slot: Slot,
+    sequence: u64,
+    result: Result<Branch, PlaceError>,
+    cx: &mut CallContext<'_>,
+) {
+    let result = result.map_err(|error| error.failure());
+    let policy = cx
+        .calls
+        .get(slot)
+        .and_then(|call| call.profile().ring_policy());
+    let fallback = policy.and_then(|policy| policy.fallback.as_ref());
+    let rings = &mut cx.ringing.rings;
+    let verdict = rings.handle_outcome(slot, sequence, result, fallback, cx.now);
+    carry_out(None, cx);
+    if let Some(verdict) = verdict {
+        cx.ringing.handles.remove(slot);
+        cx.with_call(slot, |call, cx| follow(verdict, call, cx));
     }
 }
 
 /// Fails the rings that have been queued in vain.
 pub(crate) fn refuse_loops(cx: &mut CallContext<'_>) {
-    for slot in cx.ringing.loop_guard.expire(cx.now) {
+    for slot in cx.ringing.rings.handle_timeout(cx.now) {
         cx.with_call(slot, |call, cx| {
             tracing::debug!(call = %call.id, "call is taken for part of a loop");
-            if let Some((_, Purpose::Dial)) = cx.ringing.queued.remove(slot) {
+            if let Some(Purpose::Dial) = cx.ringing.rings.take_queued(slot) {
                 cx.services.notice(&call.id, ReasonCode::LoopDetected);
-                let failure = CallFailed::unavailable(ReasonCode::LoopDetected);
-                return dial::handle_outcome(call, &Err(failure.into()), cx);
+                return dial::handle_outcome(call, Err(ReasonCode::LoopDetected), cx);
             }
-            if is_emergency(call) {
+            if is_emergency(call.profile()) {
                 emergency::report_failed(&call.id, ReasonCode::LoopDetected);
             }
             call.feed(Input::Rung(LOOP_DETECTED), cx);
@@ -440,79 +344,64 @@ fn settle_branch(
     }
 }
 
-fn handle_outcome(
+fn follow(
+    verdict: Verdict<Branch, Box<AccountTransfer>>,
     call: &mut LiveCall,
-    purpose: Purpose,
-    result: Result<Branch, PlaceError>,
     cx: &mut CallContext<'_>,
 ) {
-    match (purpose, result) {
-        (Purpose::Rule, result) => {
+    match verdict {
+        Verdict::Answer => {
             set_rule_ringback(call.profile(), false, &call.media, cx.services);
             if let Side::Inbound(inbound) = &mut call.side
-                && result.is_ok()
                 && inbound.defer_answer()
             {
                 return;
             }
-            if let Err(error) = &result
-                && is_emergency(call)
-            {
-                emergency::report_failed(&call.id, error.reason());
+            call.feed(Input::Rung(RingOutcome::Answered), cx);
+        }
+        Verdict::Unanswered {
+            reason,
+            fallback,
+            rejection,
+        } => {
+            set_rule_ringback(call.profile(), false, &call.media, cx.services);
+            if is_emergency(call.profile()) {
+                emergency::report_failed(&call.id, reason);
             }
-            let outcome = match result {
-                Ok(_) => RingOutcome::Answered,
-                Err(error) => after_no_answer(call, &error, cx),
+            let outcome = if fallback.is_some_and(|fallback| begin_fallback(fallback, call, cx)) {
+                cx.services.notice(&call.id, reason);
+                RingOutcome::FellBack
+            } else {
+                rejection
             };
             call.feed(Input::Rung(outcome), cx);
         }
-        // A phone has answered, so the agents that the caller has waited for are withdrawn.
-        (Purpose::WaitFallback, Ok(_)) => {
+        Verdict::WithdrawAgents => {
             call.participant.replace_agents(&call.id, None, cx.services);
         }
-        (Purpose::WaitFallback, Err(error)) if error.reason() == ReasonCode::Cancelled => {}
-        (Purpose::WaitFallback, Err(_)) => cx.services.notice(&call.id, ReasonCode::FallbackFailed),
-        (Purpose::Dial, result) => dial::handle_outcome(call, &result, cx),
-        (Purpose::Transfer(transfer), result) => transfer::finish(call, *transfer, result, cx),
+        Verdict::Continue(Some(notice)) => cx.services.notice(&call.id, notice),
+        Verdict::Continue(None) => {}
+        Verdict::Dialled(result) => dial::handle_outcome(call, result, cx),
+        Verdict::Transfer(transfer, result) => transfer.finish(result, call, cx),
     }
 }
 
-fn after_no_answer(
-    call: &mut LiveCall,
-    error: &PlaceError,
-    cx: &mut CallContext<'_>,
-) -> RingOutcome {
-    let fallback = call
-        .profile()
-        .ring_policy()
-        .and_then(|policy| policy.fallback.clone());
-    let has_begun = match fallback {
-        Some(Fallback::Agent(name)) => {
+/// Returns `false` if the fallback cannot begin.
+fn begin_fallback(fallback: RuleFallback, call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+    match fallback {
+        RuleFallback::Agent(name) => {
             call.participant
                 .replace_agents(&call.id, Some(&name), cx.services)
         }
-        Some(Fallback::Room(room)) => move_room::to_fallback(call, room, cx),
-        // Any failure of a call to the number outranks this reason, so it has had no trunk, no route or no number to show.
-        Some(Fallback::Number(..)) if error.reason() == ReasonCode::NotRegistered => {
-            return RingOutcome::Failed(480, ReasonCode::NoOutboundTrunk);
-        }
-        // These have rung as the last step.
-        Some(Fallback::Account(_) | Fallback::Number(..)) | None => false,
-    };
-    if !has_begun {
-        return RingOutcome::Failed(status_for_caller(error), error.reason());
+        RuleFallback::Room(room) => move_room::to_fallback(call, room, cx),
     }
-    cx.services.notice(&call.id, error.reason());
-    RingOutcome::FellBack
 }
 
 /// Stops the callees of an ended call, and lets the room end its other party.
 pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     cx.ringing.connecting.remove(call.slot);
-    cx.ringing.stop(call.slot);
-    if let Some(target) = cx.ringing.moving.remove(call.slot) {
-        cx.services.ringer.dismiss(target);
-    }
+    cx.ringing.rings.handle_end(call.slot);
+    carry_out(None, cx);
     let is_failed_target = (call.final_status != 200 || is_unusable_answer(reason))
         && matches!(&call.side, Side::Outbound(outbound) if outbound.is_referred());
     // A call that goes on at another gateway stays in its bridge. So does a failed transfer target: the gateway of its
@@ -548,27 +437,4 @@ fn is_unusable_answer(reason: ReasonCode) -> bool {
 
 fn is_hangup_of_peer(reason: ReasonCode) -> bool {
     matches!(reason, ReasonCode::CallerHangup | ReasonCode::CalleeHangup)
-}
-
-/// The status for a caller whose callees have failed. Other statuses of callees concern their own hop: a caller would
-/// answer a challenge, follow a redirection, or avoid this gateway after 503 (RFC 3261 §16.7).
-pub(super) fn status_for_caller(error: &PlaceError) -> u16 {
-    match error {
-        PlaceError::Failed(failed) if failed.reason == ReasonCode::Busy => 486,
-        PlaceError::Failed(failed) => {
-            let status = failed
-                .sip_status
-                .filter(|status| matches!(status, 403 | 404 | 410 | 484 | 603 | 604));
-            status.unwrap_or(480)
-        }
-        PlaceError::Unplaced(unplaced)
-            if matches!(
-                unplaced.reason,
-                ReasonCode::PremiumDestination | ReasonCode::DestinationNotAllowed
-            ) =>
-        {
-            403
-        }
-        PlaceError::Unplaced(_) | PlaceError::Unknown { .. } => 480,
-    }
 }

@@ -11,20 +11,18 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_call::ringing::{Move, Purpose};
 use tandem_call_log::{CallRecord, Direction, TransferStep};
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, BranchRole, CallId, Dialtone, IdSuffix, MediaConfig, ReasonCode,
-    RoomName,
+    ACCOUNTS_TRUNK, Account, BranchRole, CallId, Dialtone, IdSuffix, MediaConfig, RoomName,
 };
-use tandem_outbound::{
-    Branch, MoveError, OutboundRequest, PlaceError, RingStep, TransferError, TransferRequest,
-    Transferred,
-};
+use tandem_outbound::{Branch, OutboundRequest, TransferError, TransferRequest, Transferred};
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, reason_phrase};
+use tokio::sync::oneshot;
 
+use super::bridge;
 use super::callees::Callees;
-use super::{AccountTransfer, Purpose, bridge, status_for_caller};
 use crate::call::media::{CallMedia, ringback};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -197,7 +195,7 @@ pub(in crate::call) fn take_order(
         return Some(order);
     };
     let TransferOrder { request, requester } = order;
-    if cx.ringing.purpose(call.slot).is_some() {
+    if cx.ringing.rings.purpose(call.slot).is_some() {
         // The requester may have disconnected.
         let _ = requester.send(Err(TransferError::Elsewhere));
         return None;
@@ -211,12 +209,7 @@ pub(in crate::call) fn take_order(
         media.signal(leg, Toward::Peer, ringback)
     });
     let transfer = Box::new(AccountTransfer { room, requester });
-    cx.ringing.start(
-        call,
-        vec![RingStep::All(vec![callee])],
-        Purpose::Transfer(transfer),
-        cx.node(),
-    );
+    super::start(call, callee, Purpose::Transfer(transfer), cx);
     None
 }
 
@@ -249,58 +242,62 @@ fn transfer_callee(
     Some((callees.room, callee))
 }
 
-/// Ends a transfer to an account: moves the call to the phone that has answered, and reports the outcome.
-pub(super) fn finish(
-    call: &mut LiveCall,
-    transfer: AccountTransfer,
-    result: Result<Branch, PlaceError>,
-    cx: &mut CallContext<'_>,
-) {
-    call.media.with_leg(cx.services, |media, leg| {
-        media.signal(leg, Toward::Peer, None)
-    });
-    let outcome = match result {
-        Ok(branch) if move_to_phone(call, transfer.room.clone(), cx).is_ok() => {
-            if let RoomParticipant::Remote(_) = call.participant {
-                cx.ringing.moving.insert(call.slot, branch);
-            }
-            Ok(Transferred::Completed)
-        }
-        Ok(branch) => {
-            cx.services.ringer.dismiss(branch);
-            Err(TransferError::CallGone)
-        }
-        Err(error) if error.reason() == ReasonCode::NoAnswer => Err(TransferError::TimedOut),
-        Err(error) => {
-            let status = status_for_caller(&error);
-            Err(TransferError::Status {
+/// A transfer to an account that an API client has requested.
+pub(super) struct AccountTransfer {
+    /// The room in which the peer meets the phone. Its name is also the id of their bridge.
+    room: RoomName,
+    requester: oneshot::Sender<Result<Transferred, TransferError>>,
+}
+
+impl AccountTransfer {
+    /// Moves the call to the phone that has answered, and reports the outcome.
+    pub(super) fn finish(
+        self,
+        result: Result<Branch, Option<u16>>,
+        call: &mut LiveCall,
+        cx: &mut CallContext<'_>,
+    ) {
+        call.media.with_leg(cx.services, |media, leg| {
+            media.signal(leg, Toward::Peer, None)
+        });
+        let outcome = match result {
+            Ok(phone) => move_to_phone(call, phone, self.room, cx),
+            Err(None) => Err(TransferError::TimedOut),
+            Err(Some(status)) => Err(TransferError::Status {
                 status,
                 phrase: reason_phrase(status).into(),
                 was_accepted: true,
-            })
-        }
-    };
-    let step = outcome
-        .as_ref()
-        .map_or(TransferStep::Failed, |_| TransferStep::Completed);
-    cx.services
-        .record_transfer_end(&call.id, transfer_status(&outcome));
-    cx.services.report_transfer(&call.id, step);
-    // The requester may have disconnected.
-    let _ = transfer.requester.send(outcome);
+            }),
+        };
+        let step = outcome
+            .as_ref()
+            .map_or(TransferStep::Failed, |_| TransferStep::Completed);
+        cx.services
+            .record_transfer_end(&call.id, transfer_status(&outcome));
+        cx.services.report_transfer(&call.id, step);
+        // The requester may have disconnected.
+        let _ = self.requester.send(outcome);
+    }
 }
 
 fn move_to_phone(
     call: &mut LiveCall,
+    phone: Branch,
     room: RoomName,
     cx: &mut CallContext<'_>,
-) -> Result<(), MoveError> {
+) -> Result<Transferred, TransferError> {
     // First, so that the participant enters the new room with the attribute of the bridge.
-    bridge::join(
-        room.as_str(),
-        &mut call.participant,
-        &mut call.info,
-        cx.services,
-    );
-    move_room::to_room(call, room, cx)
+    let id = room.as_str();
+    bridge::join(id, &mut call.participant, &mut call.info, cx.services);
+    let moved = move_room::to_room(call, room, cx);
+    let progress = match moved {
+        Ok(()) if matches!(call.participant, RoomParticipant::Remote(_)) => Move::Pending,
+        Ok(()) => Move::Done,
+        Err(_) => Move::Failed,
+    };
+    cx.ringing.rings.handle_move(call.slot, phone, progress);
+    super::carry_out(None, cx);
+    moved
+        .map(|()| Transferred::Completed)
+        .map_err(|_| TransferError::CallGone)
 }

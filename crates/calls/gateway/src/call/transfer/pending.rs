@@ -86,7 +86,7 @@ pub(super) fn ring(referrer: Slot, id: &CallId, target: OutboundRequest, cx: &Ca
         if let Some(call) = &emergency_call {
             emergency::report_failed(call, error.reason());
         }
-        let status = ringing::status_for_caller(&error);
+        let status = error.failure().status_for_caller();
         ReferOutcome::failed(status, error.reason()).post(referrer, &sender);
     });
 }

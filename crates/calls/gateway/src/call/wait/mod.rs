@@ -21,7 +21,7 @@ pub(super) fn begin(call: &mut LiveCall, cx: &CallContext<'_>) {
 pub(super) fn end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     call.hold.set_waiting(false);
     call.follow_hold(cx);
-    cx.ringing.stop_wait_fallback(call.slot);
+    ringing::stop_wait_fallback(call.slot, cx);
     fallback_call::settle(call, cx);
 }
 
