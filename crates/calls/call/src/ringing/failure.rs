@@ -33,3 +33,27 @@ impl Failure {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::Failure::{Ended, Unplaced};
+    use super::*;
+
+    #[test]
+    fn caller_gets_only_statuses_about_the_callee() {
+        for (failure, status) in [
+            (Ended(ReasonCode::Busy, Some(600)), 486),
+            (Ended(ReasonCode::Declined, Some(603)), 603),
+            (Ended(ReasonCode::Declined, Some(404)), 404),
+            (Ended(ReasonCode::Declined, Some(302)), 480),
+            (Ended(ReasonCode::Declined, Some(407)), 480),
+            (Ended(ReasonCode::Declined, Some(503)), 480),
+            (Ended(ReasonCode::NoAnswer, None), 480),
+            (Unplaced(ReasonCode::PremiumDestination), 403),
+            (Unplaced(ReasonCode::DestinationNotAllowed), 403),
+            (Unplaced(ReasonCode::GatewaysAway), 480),
+        ] {
+            assert_eq!(failure.status_for_caller(), status, "{failure:?}");
+        }
+    }
+}

@@ -185,3 +185,6 @@ fn rank(reason: ReasonCode) -> (bool, bool, bool) {
         reason != ReasonCode::NotRegistered,
     )
 }
+
+#[cfg(test)]
+mod tests;

@@ -12,7 +12,7 @@ use slotmap::{Key, SparseSecondaryMap};
 use tandem_model::ProjectId;
 
 /// The most calls of a thread between the same parties that ring before one of them is answered.
-const INITIAL_LIMIT: usize = 32;
+pub(super) const INITIAL_LIMIT: usize = 32;
 /// Each queued call extends the wait for a callee's response by this time. A loop queues one call, and a burst many.
 const WAIT_PER_CALL: Duration = Duration::from_secs(3);
 /// The longest wait for a callee's response. It is shorter than the usual ringing timeout.

@@ -39,7 +39,7 @@ enum State<S> {
 }
 
 /// The reason for which callees ring.
-#[derive(PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Purpose<T> {
     /// The rule of an inbound call names them.
     Rule,
@@ -331,3 +331,6 @@ fn unanswered<B, T>(failure: Failure, fallback: Option<&Fallback>) -> Verdict<B,
         rejection,
     }
 }
+
+#[cfg(test)]
+mod tests;
