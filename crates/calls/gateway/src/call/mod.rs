@@ -40,6 +40,7 @@ pub(crate) mod ringing;
 pub(crate) mod room;
 pub(crate) mod route;
 mod script;
+mod second_leg;
 mod sensitive_input;
 mod session_timer;
 mod silence_check;

@@ -8,13 +8,10 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Instant;
 
 use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
-use tandem_call_log::CallRecord;
-use tandem_dispatch::PseudonymKey;
 use tandem_model::{
-    Attributes, BranchRole, CallId, Dialtone, DispatchRuleId, ParticipantSid, PhoneNumber,
-    ReasonCode, Residency, RoomName, StatusEvent, TrunkId,
+    BranchRole, DispatchRuleId, ParticipantSid, ReasonCode, Residency, StatusEvent, TrunkId,
 };
-use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
+use tandem_outbound::OutboundRequest;
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{NoPort, Toward};
 use tandem_rtp_proto::sdp::Session;
@@ -22,7 +19,6 @@ use tandem_rtp_proto::{DialString, Trust};
 use tandem_sip_proto::{Endpoint, Flow, ForkingUac, Uac, UacPolicy};
 use tandem_tasks::{contain_panic, fail_point};
 use tandem_telemetry::instruments;
-use tandem_usage::CallOwner;
 use tracing::Span;
 
 use super::attempts::TrunkAttempt;
@@ -30,7 +26,6 @@ use super::offers::{OfferedSessions, Offers};
 use super::redirect::Redirects;
 use super::{Outbound, Stage};
 use crate::call::media::{CallMedia, ringback, trace};
-use crate::call::options::CallProfile;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, LiveCall, NewCall, Side, authority};
@@ -442,63 +437,5 @@ impl Outbound {
         };
         media.with_leg(services, |media, leg| media.dial(leg, keys));
         None
-    }
-}
-
-/// A call that this gateway places by itself, into the room of the call `origin`, whose regions it inherits. With
-/// `hiding_key`, the room does not see its number.
-pub(in crate::call) fn request_into_room(
-    origin: CallProfile<'_>,
-    call: CallId,
-    dial: Dial,
-    room: RoomName,
-    hiding_key: Option<&PseudonymKey>,
-    services: &Services,
-) -> OutboundRequest {
-    OutboundRequest {
-        call,
-        rule: None,
-        owner: CallOwner::default(),
-        participant: participant(room, &dial.number, hiding_key),
-        dial,
-        region: None,
-        residency: origin.residency(),
-        limits: OutboundLimits::default(),
-        wait_until_answered: true,
-        ends_with_asker: false,
-        may_be_repeat: false,
-        is_emergency: false,
-        passes_early_media: false,
-        correlation_id: Some(origin.correlation_id()),
-        other_parties: services
-            .plane
-            .calls()
-            .read_live(origin.id, CallRecord::party_numbers)
-            .unwrap_or_default(),
-        role: None,
-        revision: services.plane.revision(),
-    }
-}
-
-fn participant(
-    room: RoomName,
-    number: &PhoneNumber,
-    hiding_key: Option<&PseudonymKey>,
-) -> OutboundParticipant {
-    let identity = match hiding_key {
-        Some(key) => format!("sip_{}", key.callee_pseudonym(number.as_str())),
-        None => format!("sip_{}", number.as_str()),
-    };
-    OutboundParticipant {
-        room,
-        identity: identity.into(),
-        name: "".into(),
-        metadata: "".into(),
-        attributes: Attributes::new(),
-        hide_phone_number: hiding_key.is_some(),
-        dialtone: Some(Dialtone::Etsi),
-        krisp_enabled: false,
-        caller_codec: None,
-        may_replace: false,
     }
 }

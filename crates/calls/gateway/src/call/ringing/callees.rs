@@ -20,8 +20,7 @@ use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep,
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
-use crate::call::outbound::placing::request_into_room;
-use crate::call::{Side, origin};
+use crate::call::{Side, origin, second_leg};
 
 /// The longest display name that is passed on, in characters. The INVITE should fit into one datagram.
 const MAX_NAME: usize = 64;
@@ -246,15 +245,7 @@ impl Callees<'_> {
             dtmf: "".into(),
             phones: None,
         };
-        let id = self.node.new_call_id(self.call.id.project());
-        let mut request = request_into_room(
-            self.call,
-            id,
-            dial,
-            self.room.clone(),
-            None,
-            self.node.services,
-        );
+        let mut request = second_leg::request(self.call, dial, self.room.clone(), false, self.node);
         request.limits.ringing_timeout = self.timeout;
         request.limits.max_forwards = self.call.info.hops_left;
         request.ends_with_asker = true;

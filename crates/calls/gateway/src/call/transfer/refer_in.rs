@@ -24,8 +24,7 @@ use crate::call::authority::{live_record, owns_both};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
-use crate::call::outbound::placing::request_into_room;
-use crate::call::{CallContext, authority, ringing};
+use crate::call::{CallContext, authority, ringing, second_leg};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester, RoomBridge};
 use crate::config::RedirectPolicy;
@@ -125,21 +124,11 @@ fn request_over_trunk(
         .get(call.id)
         .and_then(|record| record.room)
         .ok_or(Refused::new(603, ReasonCode::ReferRefused))?;
-    let hides_number = call.hides_number();
     let owner = call.call_owner();
     let here = own_uri_if_replacing(call.flow, refer_request, own, node.services);
     let dial = dial(refer_request, trunk, here, &node.config.redirects, catalog)
         .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
-    let mut request = request_into_room(
-        call,
-        node.new_call_id(call.id.project()),
-        dial,
-        room,
-        hides_number
-            .then(|| node.services.plane.vault().pseudonym_key())
-            .as_ref(),
-        node.services,
-    );
+    let mut request = second_leg::request(call, dial, room, call.hides_number(), node);
     let bridge = call
         .info
         .bridge

@@ -11,10 +11,9 @@ use tandem_outbound::{Dial, OutboundRequest, OwnAddresses};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
-use crate::call::outbound::placing::request_into_room;
 use crate::call::ringing::{self, bridge};
 use crate::call::table::CallTable;
-use crate::call::{CallContext, LiveCall, origin};
+use crate::call::{CallContext, LiveCall, origin, second_leg};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, Requester};
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
@@ -124,16 +123,7 @@ fn request(
         phones: None,
     };
     let record = node.services.plane.calls().get(call.id)?;
-    let mut request = request_into_room(
-        call,
-        node.new_call_id(call.id.project()),
-        dial,
-        record.room?,
-        call.hides_number()
-            .then(|| node.services.plane.vault().pseudonym_key())
-            .as_ref(),
-        node.services,
-    );
+    let mut request = second_leg::request(call, dial, record.room?, call.hides_number(), node);
     request.owner = call.fallback_owner();
     request.owner.account = call.info.account_id().cloned();
     request.limits.max_forwards = call.info.hops_left;
