@@ -111,7 +111,7 @@ impl LiveCall {
         match action {
             Action::Dial(dial) => return ringing::dial::begin(self, &dial, cx),
             Action::CancelDial => return Some(ringing::dial::leave(self, cx)),
-            Action::Ringback(rings) => ringing::dial::set_ringback(self, rings, cx),
+            Action::Ringback(rings) => ringing::dial::set_ringback(&self.media, rings, cx.services),
             Action::JoinConference(name, role) => conference::join(self, &name, role, cx),
             Action::LeaveConference => conference::leave(self, cx),
             Action::SendKeys(keys) => self.send_keys(&keys, cx),

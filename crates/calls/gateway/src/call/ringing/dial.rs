@@ -14,8 +14,12 @@ use tandem_usage::CallOwner;
 
 use super::bridge;
 use super::callees::Callees;
-use crate::call::media::ringback;
-use crate::call::{CallContext, LiveCall, script};
+use crate::call::media::{CallMedia, ringback};
+use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
+use crate::call::script::{self, CallScript};
+use crate::call::{CallContext, LiveCall};
+use crate::services::Services;
 use crate::toll;
 
 /// Lets the callee ring. Returns the resulting input.
@@ -42,7 +46,8 @@ pub(in crate::call) fn begin(
         .map(|callees| callees.dialled(dial, &owner))
         .unwrap_or_default();
     if requests.len() < dial.callees.len() {
-        explain_missing_callee(call, dial, requests.is_empty(), cx);
+        let is_alone = requests.is_empty();
+        explain_missing_callee(call.profile(), &call.script, dial, is_alone, cx.node());
     }
     if requests.is_empty() {
         script::dial::handle_failure(&mut call.script, &call.id, ReasonCode::DialFailed, cx.now);
@@ -79,14 +84,19 @@ pub(in crate::call) fn begin(
         return None;
     }
     // Before the answer, the caller's own network plays the ringback.
-    set_ringback(call, call.is_answered(), cx);
+    set_ringback(&call.media, call.is_answered(), cx.services);
     Some(Input::SuspendWait(true))
 }
 
 /// Records why a callee cannot be called. That fails the call only if the `<Dial>` has no other callee.
-fn explain_missing_callee(call: &LiveCall, dial: &Dial, is_alone: bool, cx: &CallContext<'_>) {
-    let missing =
-        Callees::of(call.profile(), cx.node()).and_then(|callees| callees.first_missing(dial));
+fn explain_missing_callee(
+    call: CallProfile<'_>,
+    script: &CallScript,
+    dial: &Dial,
+    is_alone: bool,
+    node: LocalNode<'_>,
+) {
+    let missing = Callees::of(call, node).and_then(|callees| callees.first_missing(dial));
     let (reason, detail) = match missing {
         Some(Address::Account(name)) => (
             ReasonCode::AccountUnknown,
@@ -107,21 +117,21 @@ fn explain_missing_callee(call: &LiveCall, dial: &Dial, is_alone: bool, cx: &Cal
     } else {
         ReasonCode::DialFailed
     };
-    cx.services.notice(&call.id, notice);
-    script::dial::note_mistake(&call.script, call.profile(), notice, &detail, cx.services);
+    node.services.notice(call.id, notice);
+    script::dial::note_mistake(script, call, notice, &detail, node.services);
 }
 
 /// Refuses a transfer that cannot be made, before its verbs replace those that serve the caller now.
 pub(in crate::call) fn check_document(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     document: &Document,
     owner: &CallOwner,
-    cx: &CallContext<'_>,
+    node: LocalNode<'_>,
 ) -> Result<(), ScriptError> {
     let mut outcome = Ok(());
     for verb in &document.verbs {
         let Verb::Dial(dial) = verb else { continue };
-        outcome = check(call, dial, owner, cx);
+        outcome = check(call, dial, owner, node);
         // An earlier `<Dial>` that fails leads to this one.
         if outcome.is_ok() {
             break;
@@ -132,15 +142,15 @@ pub(in crate::call) fn check_document(
 
 /// Checks that a `<Dial>` of this owner could call somebody.
 fn check(
-    call: &LiveCall,
+    call: CallProfile<'_>,
     dial: &Dial,
     owner: &CallOwner,
-    cx: &CallContext<'_>,
+    node: LocalNode<'_>,
 ) -> Result<(), ScriptError> {
-    let callees = Callees::of(call.profile(), cx.node()).ok_or(ScriptError::NotInProgress)?;
+    let callees = Callees::of(call, node).ok_or(ScriptError::NotInProgress)?;
     let mut error = ScriptError::NoRoute;
     for request in callees.dialled(dial, owner) {
-        match toll::check_destination(&cx.services.plane, &request) {
+        match toll::check_destination(&node.services.plane, &request) {
             Ok(()) => return Ok(()),
             Err(denied) => error = ScriptError::DialDenied(denied.reason),
         }
@@ -152,7 +162,7 @@ fn check(
 pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Input {
     cx.ringing.rings.handle_dial_end(call.slot);
     super::carry_out(None, cx);
-    set_ringback(call, false, cx);
+    set_ringback(&call.media, false, cx.services);
     bridge::leave(&mut call.participant, &mut call.info, false, cx.services);
     call.participant
         .set_attributes(&[(attribute::OUTLASTS_BRIDGE, "")], cx.services);
@@ -165,7 +175,7 @@ pub(super) fn handle_outcome(
     result: Result<Branch, ReasonCode>,
     cx: &mut CallContext<'_>,
 ) {
-    set_ringback(call, false, cx);
+    set_ringback(&call.media, false, cx.services);
     match result {
         Ok(branch) => {
             script::dial::handle_answer(&mut call.script, branch.id, call.details.now(), cx.now)
@@ -175,9 +185,9 @@ pub(super) fn handle_outcome(
     call.feed(Input::SuspendWait(false), cx);
 }
 
-pub(in crate::call) fn set_ringback(call: &LiveCall, rings: bool, cx: &CallContext<'_>) {
+pub(in crate::call) fn set_ringback(media: &CallMedia, rings: bool, services: &Services) {
     let signal = rings.then(|| ringback(Dialtone::Etsi));
-    call.media.with_leg(cx.services, |media, leg| {
+    media.with_leg(services, |media, leg| {
         media.signal(leg, Toward::Peer, signal);
     });
 }

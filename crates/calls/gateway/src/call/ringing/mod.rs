@@ -201,14 +201,9 @@ fn is_emergency(call: CallProfile<'_>) -> bool {
     call.built_in_rule() == Some(BuiltInRule::Emergency)
 }
 
-/// Puts a caller into the bridge that has its id, where its callee will join it.
-fn open_bridge(call: &mut LiveCall, services: &Services) {
-    let id = call.id.as_str();
-    bridge::join(id, &mut call.participant, &mut call.info, services);
-}
-
 fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
-    open_bridge(call, cx.services);
+    let id = call.id.as_str();
+    bridge::join(id, &mut call.participant, &mut call.info, cx.services);
     let Some(steps) = Callees::of(call.profile(), cx.node()).and_then(Callees::of_rule) else {
         return Some(Input::Rung(RingOutcome::Failed(404, ReasonCode::NoRule)));
     };
@@ -225,7 +220,8 @@ pub(super) fn ring_wait_fallback(
     account: &str,
     cx: &mut CallContext<'_>,
 ) -> bool {
-    open_bridge(call, cx.services);
+    let id = call.id.as_str();
+    bridge::join(id, &mut call.participant, &mut call.info, cx.services);
     let Some(mut request) =
         Callees::of(call.profile(), cx.node()).and_then(|callees| callees.named(account))
     else {
@@ -242,8 +238,9 @@ pub(super) fn ring_fallback_number(
     mut request: OutboundRequest,
     cx: &mut CallContext<'_>,
 ) {
-    open_bridge(call, cx.services);
-    let attributes = bridge::attributes_of_callee(call.id.as_str(), &call.id);
+    let id = call.id.as_str();
+    bridge::join(id, &mut call.participant, &mut call.info, cx.services);
+    let attributes = bridge::attributes_of_callee(id, &call.id);
     request.participant.attributes.extend(attributes);
     request.participant.dialtone = None;
     request.ends_with_asker = true;

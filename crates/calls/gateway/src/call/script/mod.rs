@@ -51,7 +51,7 @@ use crate::timeline::{SpokenWords, Timeline};
 
 /// Refuses verbs that cannot run with the limits of their owner.
 pub(super) type DocumentCheck =
-    fn(&LiveCall, &Document, &CallOwner, &CallContext<'_>) -> Result<(), ScriptError>;
+    fn(CallProfile<'_>, &Document, &CallOwner, LocalNode<'_>) -> Result<(), ScriptError>;
 
 /// The script of one call. Most calls have none.
 #[derive(Default)]
@@ -483,10 +483,12 @@ fn handle_document(
 ) {
     if call.script.running().script.awaits_replacement() {
         let owner = call.script.owner(call.profile());
-        document = document.and_then(|document| match check(call, &document, &owner, cx) {
-            Ok(()) => Ok(document),
-            Err(ScriptError::DialDenied(reason)) => Err(reason),
-            Err(_) => Err(ReasonCode::DialFailed),
+        document = document.and_then(|document| {
+            match check(call.profile(), &document, &owner, cx.node()) {
+                Ok(()) => Ok(document),
+                Err(ScriptError::DialDenied(reason)) => Err(reason),
+                Err(_) => Err(ReasonCode::DialFailed),
+            }
         });
         if !document.as_ref().is_ok_and(Document::is_complete) {
             let running = call.script.running();
@@ -519,7 +521,7 @@ pub(super) fn change(
     if let ScriptChange::Replace(document) = &change {
         let mut narrowed = owner.clone().unwrap_or_default();
         narrow(&mut narrowed, call.profile());
-        check(call, document, &narrowed, cx)?;
+        check(call.profile(), document, &narrowed, cx.node())?;
     }
     let running = call.script.running();
     let replaces_verbs = matches!(change, ScriptChange::Replace(_));
