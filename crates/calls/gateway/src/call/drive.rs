@@ -17,7 +17,6 @@ use tandem_model::{
 };
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::LegReport;
-use tandem_rtp_proto::sdp::AudioStream;
 use tandem_tasks::{contain_panic, escalate_panic, fail_point};
 use tandem_telemetry::instruments;
 use tandem_twiml::Action;
@@ -141,7 +140,7 @@ impl LiveCall {
         if self.is_answered() {
             self.peer
                 .find_addresses(self.id.project(), self.side.dialog(), self.slot, cx.node());
-            next_hop::look_up(self, cx.node());
+            next_hop::look_up(&mut self.sip(), cx.node());
             self.peer
                 .identify_phone(self.side.dialog(), &self.info, None, cx.services);
             // The saved copy still shows the call as ringing, so a node that took over now would end it.
@@ -216,7 +215,7 @@ impl LiveCall {
                     self.report_status(StatusEvent::Ringing, cx.services);
                 }
             }
-            Output::Enter => return routing::begin(self, cx).or_else(|| self.enter(cx)),
+            Output::Enter => return routing::begin(&mut self.sip(), cx).or_else(|| self.enter(cx)),
             Output::Answer => self.answer(cx),
             Output::Refuse { status, reason } => self.refuse(status, reason, cx),
             Output::Hangup(reason) => {
@@ -334,23 +333,6 @@ impl LiveCall {
                 self.media
                     .with_leg(cx.services, |media, leg| media.set_sensitive(leg, true));
             }
-        }
-    }
-
-    /// Applies the negotiated stream to the media leg, the participant, the trace and the record.
-    pub(super) fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
-        let rate = stream.codec.sample_rate();
-        if self.media.stream().map(|old| old.codec.sample_rate()) != Some(rate) {
-            self.participant
-                .set_attributes(&[(attribute::SAMPLE_RATE, &rate.to_string())], services);
-        }
-        // A route set may have changed the trunk since the leg was opened.
-        self.media.set_dtmf_method(self.profile().dtmf_method());
-        if self
-            .media
-            .update_stream(stream, &self.id, self.peer.flow(), services)
-        {
-            self.media.report_stream(&stream, self.profile(), services);
         }
     }
 

@@ -51,7 +51,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
         MediaEvent::OtherPayloadType(payload_type) => {
             // The peer has switched to another codec of its answer.
             if let Some(stream) = call.media.session_mut().change_codec(payload_type) {
-                call.apply_stream(stream, cx.services);
+                call.sip().apply_stream(stream, cx.services);
             }
         }
         MediaEvent::Latched(source) => {

@@ -5,11 +5,13 @@
 //!
 //! Each *part* of a call is a type with private fields: [`CallPeer`], [`CallMedia`], [`SessionRefresh`],
 //! [`OutgoingTransfer`] and others. A part does not see the call. It is given what it uses, and returns what the call must
-//! do next: an input for the state machine, or a request to send. Two narrow views serve as such arguments:
+//! do next: an input for the state machine, or a request to send. Narrow views serve as such arguments:
 //!
 //! | Whole | View |
 //! |---|---|
 //! | [`LiveCall`] | [`CallProfile`]: parties, flow and settings, read-only |
+//! | [`LiveCall`] | [`SipSession`]: dialog, offers and answers, without the state machine |
+//! | [`LiveCall`] | [`ScriptRunner`](script::ScriptRunner): the script, and the rest read-only |
 //! | [`CallContext`] | [`LocalNode`]: settings and services, without the endpoint and the other calls |
 //!
 //! Only code that connects several parts, or two calls, takes the whole.
@@ -53,8 +55,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::{Call, InboundCall, OutboundCall};
-use tandem_model::{CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode};
+use tandem_model::{CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, attribute};
 use tandem_rooms::{Cluster, Join};
+use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_io::{CommandSender, Resolver};
 use tandem_sip_proto::{
     Dialog, DialogClient, DialogError, DialogRequest, Endpoint, Flow, ForkingUac, Message,
@@ -62,6 +65,7 @@ use tandem_sip_proto::{
 };
 use tandem_tasks::{contain_panic, escalate_panic};
 use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
+use tracing::Span;
 
 use self::agent::AgentMonitor;
 use self::details::DetailsWriter;
@@ -476,11 +480,85 @@ impl LiveCall {
         fields
     }
 
+    fn sip(&mut self) -> SipSession<'_> {
+        SipSession {
+            id: &self.id,
+            slot: self.slot,
+            is_answered: self.is_answered(),
+            span: self.spans.call(),
+            side: &mut self.side,
+            requests: &mut self.requests,
+            peer: &mut self.peer,
+            info: &mut self.info,
+            media: &mut self.media,
+            session: &mut self.session,
+            participant: &mut self.participant,
+            failover: &mut self.failover,
+        }
+    }
+
+    /// See [`SipSession::ask`].
+    fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
+        self.sip().ask(ask, endpoint, now)
+    }
+}
+
+/// The parts of a call that change with its dialog, and with its offers and answers.
+///
+/// It has neither the state machine nor the script. So a function that takes it cannot drive or end the call, and
+/// returns an input in place of that.
+struct SipSession<'a> {
+    id: &'a CallId,
+    slot: Slot,
+    is_answered: bool,
+    span: &'a Span,
+    side: &'a mut Side,
+    requests: &'a mut DialogClient,
+    peer: &'a mut CallPeer,
+    info: &'a mut CallInfo,
+    media: &'a mut CallMedia,
+    session: &'a mut SessionRefresh,
+    /// Its attributes show the codec, and header fields of the peer.
+    participant: &'a mut RoomParticipant,
+    /// It moves the dialog and the media between processes.
+    failover: &'a mut CallFailover,
+}
+
+impl SipSession<'_> {
+    fn profile(&self) -> CallProfile<'_> {
+        CallProfile {
+            id: self.id,
+            slot: self.slot,
+            side: self.side,
+            info: self.info,
+            flow: self.peer.flow(),
+            is_answered: self.is_answered,
+            span: self.span,
+        }
+    }
+
     /// Sends a request in the dialog. Returns `false` without a dialog, or if too many requests are pending.
     fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
         self.peer
             .follow_phone(self.side.dialog(), self.failover.is_resuming());
         let dialog = self.side.dialog();
         dialog.is_some_and(|dialog| self.requests.ask(dialog, ask, endpoint, now).is_ok())
+    }
+
+    /// Applies the negotiated stream to the media leg, the participant, the trace and the record.
+    fn apply_stream(&mut self, stream: AudioStream, services: &Services) {
+        let rate = stream.codec.sample_rate();
+        if self.media.stream().map(|old| old.codec.sample_rate()) != Some(rate) {
+            self.participant
+                .set_attributes(&[(attribute::SAMPLE_RATE, &rate.to_string())], services);
+        }
+        // A route set may have changed the trunk since the leg was opened.
+        self.media.set_dtmf_method(self.profile().dtmf_method());
+        if self
+            .media
+            .update_stream(stream, self.id, self.peer.flow(), services)
+        {
+            self.media.report_stream(&stream, self.profile(), services);
+        }
     }
 }

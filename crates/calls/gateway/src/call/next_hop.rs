@@ -21,7 +21,7 @@ use tandem_sip_proto::{Dialog, Flow, PeerServers, Transport};
 
 use super::node::LocalNode;
 use super::options::CallProfile;
-use super::{CallContext, Inbound, LiveCall, Side, authority};
+use super::{CallContext, Inbound, Side, SipSession, authority};
 use crate::command::{CallCommand, LocatedHop};
 use crate::services::Services;
 use crate::sip::next_hop::first_hop;
@@ -30,7 +30,7 @@ use crate::sip::next_hop::first_hop;
 const MAX_TRUNK_HOSTS: usize = 16;
 
 /// Looks up the next hop of an answered call, unless that has been done, or the source is all that the call needs.
-pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
+pub(super) fn look_up(call: &mut SipSession<'_>, node: LocalNode<'_>) {
     let (Some(resolver), Some(dialog)) = (node.resolver, call.side.dialog()) else {
         return;
     };
@@ -49,11 +49,8 @@ pub(super) fn look_up(call: &mut LiveCall, node: LocalNode<'_>) {
     let slot = call.slot;
     // These count for the peer, so that its calls cannot use up the share of a trunk's name.
     let owner = source.peer.ip().to_string();
-    let resolver = resolver.with_source(fixed_source(
-        &call.side,
-        call.peer.flow(),
-        resolver.locals(),
-    ));
+    let resolver =
+        resolver.with_source(fixed_source(call.side, call.peer.flow(), resolver.locals()));
     resolver.look_up_all(call.id.project(), &owner, destinations, move |found| {
         let mut found = found.into_iter().map(LookupResult::unwrap_or_default);
         let located = LocatedHop {
@@ -113,19 +110,23 @@ fn named_trunks(call: CallProfile<'_>, services: &Services) -> Vec<Destination> 
     hosts
 }
 
-/// Gives the dialog those results of [`look_up`] that are the peer's.
-pub(crate) fn handle_located(call: &mut LiveCall, located: LocatedHop, cx: &mut CallContext<'_>) {
+/// Gives the dialog those results of [`look_up`] that are the peer's. Returns `false` if they are out of date.
+pub(super) fn handle_located(
+    call: &mut SipSession<'_>,
+    located: LocatedHop,
+    cx: &mut CallContext<'_>,
+) -> bool {
     let LocatedHop {
         hop,
         mut servers,
         mut trunks,
     } = located;
     let (Some(resolver), Some(dialog)) = (cx.resolver, call.side.dialog()) else {
-        return;
+        return false;
     };
     // The peer may have sent another Contact meanwhile.
     if dialog.next_hop().as_ref() != Some(&hop) {
-        return;
+        return false;
     }
     let source = dialog.flow();
     let present = dialog.servers().cloned().unwrap_or_default();
@@ -169,7 +170,7 @@ pub(crate) fn handle_located(call: &mut LiveCall, located: LocatedHop, cx: &mut 
         call.requests
             .set_servers(dialog, servers, cx.endpoint, cx.now);
     }
-    call.save_soon(cx.failover, cx.services, cx.now);
+    true
 }
 
 /// The names that the peer's certificate may have, the likeliest first. `trunks` are the hosts of the outbound trunks

@@ -86,7 +86,7 @@ impl LiveCall {
         if self.closing.is_some() {
             return self.finish(None, cx);
         }
-        if !self.has_success_status() || fence::may_end_at_once(self, cx) {
+        if !self.has_success_status() || self.failover.may_end_at_once(&self.id, cx.services) {
             self.clean_up(cx, Self::send_plain_end);
         }
         fence::drop_call(self, ReasonCode::Internal, cx);

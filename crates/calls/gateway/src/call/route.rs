@@ -94,9 +94,9 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
         // A planned move is followed at once, because the room's other callers wait for this one. After any other
         // move, `fence` first makes sure that no other node has taken the call over.
         CallCommand::RoomMoved(checkpoint) if checkpoint.is_planned() => {
-            events::follow_room(call, *checkpoint, cx);
+            events::follow_room(&mut call.sip(), *checkpoint, cx.node());
         }
-        CallCommand::RoomMoved(checkpoint) => fence::room_moved(call, checkpoint, cx),
+        CallCommand::RoomMoved(checkpoint) => fence::room_moved(&mut call.sip(), checkpoint, cx),
         CallCommand::RoomBound(residency) => events::room_bound(call, &residency, cx),
         CallCommand::AgentJoined(name) => events::agent_joined(call, &name, cx),
         CallCommand::Key(key) => events::handle_key(call, key, cx),
@@ -133,7 +133,11 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
                 .handle_host(&name, &found, &call.id, call.peer.flow(), cx.services);
         }
         CallCommand::PeerAddresses(addresses) => call.peer.add_addresses(&addresses),
-        CallCommand::NextHop(located) => next_hop::handle_located(call, *located, cx),
+        CallCommand::NextHop(located) => {
+            if next_hop::handle_located(&mut call.sip(), *located, cx) {
+                call.save_soon(cx.failover, cx.services, cx.now);
+            }
+        }
     }
 }
 

@@ -124,7 +124,7 @@ impl LiveCall {
         let is_admitted = self.profile().is_admitted();
         self.media
             .confirm(is_admitted, self.peer.flow(), cx.services);
-        let answered = reinvite::take_answer_of_ack(self, ack, cx.services);
+        let answered = reinvite::take_answer_of_ack(&mut self.sip(), ack, cx.services);
         // The state machine sends no BYE before it knows of the ACK (RFC 3261 §15).
         self.feed(Input::Acked, cx);
         if let Err(reason) = answered {

@@ -1,9 +1,14 @@
 //! Passes the outcome of our request in a dialog to the part of the call that has sent it.
 
+use std::time::Instant;
+
 use tandem_call::{Input, TransferInput};
+use tandem_model::ReasonCode;
 use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 
-use crate::call::{CallContext, LiveCall, failover, transfer};
+use crate::call::failover::{self, ReinviteOutcome};
+use crate::call::{CallContext, LiveCall, SipSession, transfer};
+use crate::services::Services;
 
 pub(super) fn handle_response(
     call: &mut LiveCall,
@@ -36,7 +41,10 @@ pub(super) fn handle_response(
             let phrase = String::from_utf8_lossy(message.reason()).into();
             transfer::handle_input(call, TransferInput::Response(message.status(), phrase), cx);
         }
-        Method::Update | Method::Invite => refreshed(call, method, &message, cx),
+        Method::Update | Method::Invite => {
+            let input = refreshed(&mut call.sip(), method, &message, cx.services, cx.now);
+            call.handle_inputs(input, cx.now);
+        }
         Method::Notify => transfer::handle_notify_response(call, Some(message.status()), cx),
         Method::Options => {
             let is_handled = failover::handle_probe(call, &message, cx);
@@ -75,7 +83,10 @@ pub(super) fn handle_failure(
     }
     match method {
         Method::Refer => transfer::handle_input(call, TransferInput::Unanswered, cx),
-        Method::Update | Method::Invite => refresh_failed(call, method, failure, cx),
+        Method::Update | Method::Invite => {
+            let input = refresh_failed(&mut call.sip(), method, failure, cx.services, cx.now);
+            call.handle_inputs(input, cx.now);
+        }
         Method::Notify => transfer::handle_notify_response(call, None, cx),
         // OPTIONS has a shorter timeout of its own, in `Liveness`.
         Method::Options
@@ -93,33 +104,45 @@ pub(super) fn handle_failure(
 }
 
 /// Handles the final response to our UPDATE or re-INVITE, which refreshes the session or follows a take-over.
-fn refreshed(call: &mut LiveCall, method: Method<'_>, response: &Message, cx: &CallContext<'_>) {
+/// Returns the input that ends the call, if it is over.
+fn refreshed(
+    call: &mut SipSession<'_>,
+    method: Method<'_>,
+    response: &Message,
+    services: &Services,
+    now: Instant,
+) -> Option<Input> {
     if method == Method::Invite {
         let session = call.media.session_mut();
         if (200..300).contains(&response.status())
             && let Ok(stream) =
                 session.take_answer(&response.session_description().unwrap_or_default())
         {
-            call.apply_stream(stream, cx.services);
+            call.apply_stream(stream, services);
         } else {
             // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1).
             call.media.session_mut().withdraw();
         }
-        if failover::handle_response(call, response, cx) {
-            return;
+        match failover::handle_response(call, response, services, now) {
+            ReinviteOutcome::Refresh => {}
+            ReinviteOutcome::Handled => return None,
+            ReinviteOutcome::PeerGone => return Some(Input::HangupRequested(ReasonCode::NodeLost)),
         }
     }
     let is_caller = call.side.dialog().is_some_and(|dialog| dialog.is_caller());
-    let expired = call.session.handle_response(response, is_caller, cx.now);
-    call.handle_inputs(expired, cx.now);
+    call.session.handle_response(response, is_caller, now)
 }
 
-fn refresh_failed(call: &mut LiveCall, method: Method<'_>, failure: Failure, cx: &CallContext<'_>) {
+fn refresh_failed(
+    call: &mut SipSession<'_>,
+    method: Method<'_>,
+    failure: Failure,
+    services: &Services,
+    now: Instant,
+) -> Option<Input> {
     if method == Method::Invite {
         call.media.session_mut().withdraw();
-        call.failover
-            .reinvite_failed(&mut call.media, cx.services, cx.now);
+        call.failover.reinvite_failed(call.media, services, now);
     }
-    let expired = call.session.handle_failure(failure, cx.now);
-    call.handle_inputs(expired, cx.now);
+    call.session.handle_failure(failure, now)
 }

@@ -5,7 +5,7 @@ use tandem_rtp_io::Media;
 use tandem_sip_proto::{ALLOW, Message, Method, Reply};
 
 use super::sender::Sender;
-use crate::call::{CallContext, LiveCall, Side};
+use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::services::Services;
 use crate::sip::SUPPORTED;
 use crate::sip::offer::{accept_offer, reason_of};
@@ -16,9 +16,9 @@ use crate::sip::request::{IncomingRequest, Refused};
 pub(super) fn handle(call: &mut LiveCall, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     let is_early = !call.is_answered() && request.message.method() == Method::Update;
     let outcome = if is_early {
-        accept_early_update(call, request.message, cx.services)
+        accept_early_update(&mut call.sip(), request.message, cx.services)
     } else {
-        accept(call, request, cx)
+        accept(&mut call.sip(), request, cx)
     };
     let accepted = match outcome {
         Ok(accepted) => accepted,
@@ -47,13 +47,13 @@ struct Accepted {
 }
 
 fn accept(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     request: IncomingRequest<'_>,
     cx: &mut CallContext<'_>,
 ) -> Result<Accepted, Refused> {
     let message = request.message;
-    if !call.is_answered() || cx.calls.awaits_first_ack(&call.side) {
-        return Err(too_early(&call.side));
+    if !call.is_answered || cx.calls.awaits_first_ack(call.side) {
+        return Err(too_early(call.side));
     }
     // Glare: our own re-INVITE is still pending (RFC 3261 §14.2).
     if call.requests.is_inviting() {
@@ -94,7 +94,7 @@ fn accept(
 
 /// Accepts an UPDATE before the answer (RFC 3311 §5.2): a new Contact, or an offer after ours was answered.
 fn accept_early_update(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     update: &Message,
     services: &Services,
 ) -> Result<Accepted, Refused> {
@@ -106,17 +106,17 @@ fn accept_early_update(
     let mut description = None;
     if let Some(offer) = update.session_description() {
         let session = call.media.session_mut();
-        match &mut call.side {
+        match call.side {
             Side::Outbound(outbound) if session.agreed().is_some() => {
                 outbound.note_early_update(tag, session)
             }
-            Side::Outbound(_) | Side::Inbound(_) => return Err(too_early(&call.side)),
+            Side::Outbound(_) | Side::Inbound(_) => return Err(too_early(call.side)),
         }
         let stream = accept_offer(session, &offer)?;
         description = call.media.answer();
         call.apply_stream(stream, services);
     }
-    let dialog = match &mut call.side {
+    let dialog = match call.side {
         Side::Inbound(inbound) => Some(&mut inbound.dialog),
         Side::Outbound(outbound) => outbound.early(tag),
     };
@@ -146,7 +146,7 @@ fn too_early(side: &Side) -> Refused {
 /// # Errors
 /// The reason for ending a new call, which has no earlier session to continue with.
 pub(super) fn take_answer_of_ack(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     ack: IncomingRequest<'_>,
     services: &Services,
 ) -> Result<(), ReasonCode> {
@@ -154,10 +154,9 @@ pub(super) fn take_answer_of_ack(
         return Ok(());
     }
     let is_running = call.media.stream().is_some();
-    if is_running && !Sender::of(ack, &mut call.side, &call.peer).is_peer(call.profile(), services)
-    {
+    if is_running && !Sender::of(ack, call.side, call.peer).is_peer(call.profile(), services) {
         call.media.session_mut().withdraw();
-        services.notice(&call.id, ReasonCode::ForeignRequest);
+        services.notice(call.id, ReasonCode::ForeignRequest);
         return Ok(());
     }
     let answer = ack.message.session_description().unwrap_or_default();

@@ -17,7 +17,7 @@ use super::audio::Move;
 use super::fence;
 use super::resume::{self, TakeOver};
 use crate::call::session_timer::SessionRefresh;
-use crate::call::{CallContext, LiveCall};
+use crate::call::{CallContext, LiveCall, SipSession};
 use crate::services::Services;
 
 /// How long the peer may take for its first response: four transmissions over UDP.
@@ -151,7 +151,7 @@ impl Arrival {
 
 /// Sends the re-INVITE of a restored call, in place of those of a take-over. [`LiveCall::drive`] must follow.
 pub(super) fn begin(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     requester: oneshot::Sender<OfferOutcome>,
     cx: &mut CallContext<'_>,
 ) {
@@ -160,7 +160,7 @@ pub(super) fn begin(
         .take_over
         .as_ref()
         .filter(|_| cx.unavailable().is_none())
-        .and_then(|take_over| take_over.invite(&mut call.media));
+        .and_then(|take_over| take_over.invite(call.media));
     let is_sent = invite.is_some_and(|invite| call.ask(invite, cx.endpoint, cx.now));
     call.failover.arrival = Some(Box::new(Arrival {
         requester,

@@ -10,12 +10,13 @@ use tandem_failover_io::{
     AudioCheck, AudioStep, MediaHistory, MovedAudio, Observation, Ownership, PeerAudio,
 };
 use tandem_model::{CallId, ReasonCode};
-use tandem_sip_proto::{ALLOW, DialogRequest, Message, Method};
+use tandem_sip_proto::{ALLOW, DialogRequest, Method};
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 
+use super::ReinviteOutcome;
 use crate::call::media::CallMedia;
-use crate::call::{CallContext, LiveCall};
+use crate::call::{CallContext, LiveCall, SipSession};
 use crate::saved_call::SavedParts;
 use crate::services::Services;
 
@@ -193,6 +194,30 @@ impl PeerMedia {
         true
     }
 
+    /// Takes the final response to a re-INVITE. Only the refusal of the check's offer is more than a refresh.
+    pub(super) fn handle_response(
+        &mut self,
+        status: u16,
+        media: &mut CallMedia,
+        services: &Services,
+        now: Instant,
+    ) -> ReinviteOutcome {
+        let is_accepted = (200..300).contains(&status);
+        if !self.handle_outcome(is_accepted, media, services, now) || is_accepted {
+            return ReinviteOutcome::Refresh;
+        }
+        if status != 481 {
+            return ReinviteOutcome::Handled;
+        }
+        // The check ends without a verdict, because the silence of a peer that has hung up says nothing about the move.
+        if let Some(check) = self.check.take()
+            && check.audio.awaited().is_some()
+        {
+            instruments::failover_call("failed");
+        }
+        ReinviteOutcome::PeerGone
+    }
+
     fn awaited(&self) -> Option<PeerAudio> {
         self.check.as_ref()?.audio.awaited()
     }
@@ -224,7 +249,7 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     };
     if check.must_offer && !call.requests.is_inviting() {
         check.must_offer = false;
-        return send_offer(call, cx);
+        return send_offer(&mut call.sip(), cx);
     }
     let copies = cx.services.replication.copies();
     let observe = || Observation {
@@ -235,7 +260,7 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     };
     match check.audio.poll_step(observe, cx.now) {
         None => {}
-        Some(AudioStep::Offer) => send_offer(call, cx),
+        Some(AudioStep::Offer) => send_offer(&mut call.sip(), cx),
         Some(AudioStep::Report) => {
             check.report(&call.id, cx.services);
             if check.audio.verdict() == MovedAudio::Missing {
@@ -245,18 +270,18 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     }
 }
 
-fn send_offer(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+fn send_offer(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) {
     if let Some(check) = &mut call.failover.peer_media.check {
         check.is_offering = true;
     }
     if !offer(call, cx) {
         let peer_media = &mut call.failover.peer_media;
-        peer_media.handle_outcome(false, &mut call.media, cx.services, cx.now);
+        peer_media.handle_outcome(false, call.media, cx.services, cx.now);
     }
 }
 
 /// Sends a re-INVITE from a new port. Returns `false` if it cannot be sent now.
-fn offer(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+fn offer(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> bool {
     if call.requests.is_inviting() || call.media.session().is_offering() {
         return false;
     }
@@ -286,28 +311,4 @@ pub(super) fn reinvite(offer: String, session_expires: Option<&str>) -> DialogRe
             .collect(),
         body: Some(("application/sdp", offer.into())),
     }
-}
-
-/// Handles the final response to a re-INVITE. Returns whether it was a refusal of the check's offer, which is no
-/// concern of the session timer.
-pub(super) fn handle_response(
-    call: &mut LiveCall,
-    response: &Message,
-    cx: &CallContext<'_>,
-) -> bool {
-    let is_accepted = (200..300).contains(&response.status());
-    let peer_media = &mut call.failover.peer_media;
-    if !peer_media.handle_outcome(is_accepted, &mut call.media, cx.services, cx.now) {
-        return false;
-    }
-    // The peer has hung up, and its BYE has gone to the former gateway. So its silence says nothing about the move.
-    if response.status() == 481 {
-        if let Some(check) = peer_media.check.take()
-            && check.audio.awaited().is_some()
-        {
-            instruments::failover_call("failed");
-        }
-        call.handle_input(Input::HangupRequested(ReasonCode::NodeLost), cx.now);
-    }
-    !is_accepted
 }

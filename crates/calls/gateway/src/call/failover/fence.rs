@@ -14,14 +14,16 @@ use tandem_call::Output;
 use tandem_failover_io::Ownership;
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::Checkpoint;
+use tandem_sip_proto::Endpoint;
 use tandem_telemetry::instruments;
 
 use super::{CallFailover, seat};
 use crate::call::media::probe;
-use crate::call::room::events;
-use crate::call::{CallContext, LiveCall, Side};
+use crate::call::room::{RoomParticipant, events};
+use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::command::orders::RoomBridge;
 use crate::pending_byes::MAX_SKIPPED_REQUESTS;
+use crate::services::Services;
 
 /// How long a removed node waits for a sign of the peer, before it leaves the end of a call to its cluster.
 const REMOVED_NODE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -36,7 +38,7 @@ pub(in crate::call) fn next_output(
     }
     let output = call.state_machine.poll_output()?;
     if let Output::Hangup(reason) = output
-        && let ownership = ownership(call, cx)
+        && let ownership = call.failover.ownership(&call.id, cx.services)
         && call.failover.end_guard.hold(reason, ownership, cx.now)
     {
         tracing::debug!(call = %call.id, %reason, ?ownership, "the end of a call waits, because it may have moved");
@@ -44,12 +46,6 @@ pub(in crate::call) fn next_output(
         return None;
     }
     Some(output)
-}
-
-/// Whether an answered call that cannot be suspended may send its BYE. Otherwise it must end without one.
-pub(in crate::call) fn may_end_at_once(call: &LiveCall, cx: &CallContext<'_>) -> bool {
-    // A gateway that has been offered the call may have it by now.
-    !call.failover.is_frozen() && call.failover.end_guard.may_end_at_once(ownership(call, cx))
 }
 
 /// Suspends a call whose BYE is held back. Its audio and its script stop now: whether it has moved or ends, it is over
@@ -62,47 +58,57 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     call.media.stop_sending(call.peer.flow(), cx.services);
     call.script.stop();
     if !call.failover.end_guard.has_media() {
-        send_probe(call, cx);
-        step_out_of_bridge(call, cx);
+        send_probe(&mut call.sip(), cx.endpoint, cx.now);
+        // The target of a transfer takes the call's place.
+        if !call.referral.is_pending() {
+            step_out_of_bridge(
+                &call.id,
+                &mut call.participant,
+                &mut call.failover,
+                cx.services,
+            );
+        }
     }
 }
 
 /// Takes a call whose peer sends no audio out of its room, so that the call that it is bridged with waits no longer for
 /// it than for a lost call. The bridge, which makes the two end together, stays: this call may go on at another
 /// gateway.
-fn step_out_of_bridge(call: &mut LiveCall, cx: &CallContext<'_>) {
-    // The target of a transfer takes the call's place.
-    if call.referral.is_pending() {
-        return;
-    }
-    let record = cx.services.plane.calls().get(&call.id);
+fn step_out_of_bridge(
+    call: &CallId,
+    participant: &mut RoomParticipant,
+    failover: &mut CallFailover,
+    services: &Services,
+) {
+    let record = services.plane.calls().get(call);
     let room = record.and_then(|record| record.room);
-    let attributes = call.participant.attributes(cx.services);
-    if let Some(bridge) = room.and_then(|room| RoomBridge::of(&room, &attributes, &call.id)) {
-        call.failover.bridge = Some(Box::new(bridge));
-        call.participant.step_out(cx.services);
+    let attributes = participant.attributes(services);
+    if let Some(bridge) = room.and_then(|room| RoomBridge::of(&room, &attributes, call)) {
+        failover.bridge = Some(Box::new(bridge));
+        participant.step_out(services);
     }
 }
 
 /// Notes whether the peer's RTP arrives. If it stops while another node may have taken the call over, the peer gets a
 /// probe.
-pub(super) fn handle_media(call: &mut LiveCall, is_flowing: bool, cx: &mut CallContext<'_>) {
+pub(super) fn handle_media(call: &mut SipSession<'_>, is_flowing: bool, cx: &mut CallContext<'_>) {
     call.failover.end_guard.handle_media(is_flowing);
-    let may_ask = call.is_answered() && !call.failover.is_frozen() && !call.failover.is_resuming();
-    if !is_flowing && may_ask && ownership(call, cx) != Ownership::Certain {
-        send_probe(call, cx);
+    let may_ask = call.is_answered && !call.failover.is_frozen() && !call.failover.is_resuming();
+    if !is_flowing && may_ask && call.failover.ownership(call.id, cx.services) != Ownership::Certain
+    {
+        send_probe(call, cx.endpoint, cx.now);
     }
 }
 
-fn send_probe(call: &mut LiveCall, cx: &mut CallContext<'_>) {
+fn send_probe(call: &mut SipSession<'_>, endpoint: &mut Endpoint, now: Instant) {
     tracing::debug!(call = %call.id, "a peer is asked whether it has moved");
     // If too many requests are pending, the peer answers none anyway.
-    let _ = call.ask(probe(), cx.endpoint, cx.now);
+    let _ = call.ask(probe(), endpoint, now);
 }
 
 /// Handles the final response to an OPTIONS. Returns whether it shows that the call has moved; the call is then gone.
 pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContext<'_>) -> bool {
-    let ownership = ownership(call, cx);
+    let ownership = call.failover.ownership(&call.id, cx.services);
     let has_moved = call.failover.end_guard.handle_probe(status, ownership);
     // On hold, a peer also stops its audio without having moved.
     let is_two_way = call.media.is_two_way();
@@ -112,14 +118,6 @@ pub(super) fn handle_probe(call: &mut LiveCall, status: u16, cx: &mut CallContex
     tracing::debug!(call = %call.id, "the peer of a call has followed another gateway");
     drop_fenced(call, cx);
     true
-}
-
-pub(super) fn ownership(call: &LiveCall, cx: &CallContext<'_>) -> Ownership {
-    if call.failover.copy.exists() {
-        cx.services.replication.copies().ownership(&call.id)
-    } else {
-        Ownership::Certain
-    }
 }
 
 fn drop_fenced(call: &mut LiveCall, cx: &mut CallContext<'_>) {
@@ -140,17 +138,17 @@ fn drop_unanswered(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 
 /// Follows a room to its new node, but only after the other nodes have said that they have not taken the call over.
 /// Otherwise this call would displace its successor, which may be in the room already.
-pub(crate) fn room_moved(
-    call: &mut LiveCall,
+pub(in crate::call) fn room_moved(
+    call: &mut SipSession<'_>,
     checkpoint: Box<Checkpoint>,
     cx: &mut CallContext<'_>,
 ) {
     call.failover
-        .suspend(&call.id, call.slot, cx.failover, cx.services);
+        .suspend(call.id, call.slot, cx.failover, cx.services);
     if call.failover.is_suspended() {
         call.failover.suspension.hold_room_move(checkpoint);
     } else {
-        events::follow_room(call, *checkpoint, cx);
+        events::follow_room(call, *checkpoint, cx.node());
     }
 }
 
@@ -168,7 +166,7 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
             }
             if call.failover.is_saved_as_ringing() && matches!(call.side, Side::Inbound(_)) {
                 drop_unanswered(call, cx);
-            } else if !seat::keep(call, cx) {
+            } else if !seat::keep(&mut call.sip(), cx) {
                 drop_fenced(call, cx);
             }
         });
@@ -180,7 +178,7 @@ pub(super) fn fence(superseded: &[CallId], lease: Instant, cx: &mut CallContext<
 
 /// Lets a call that has waited for the lease go on, if its ownership allows that.
 fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    let ownership = ownership(call, cx);
+    let ownership = call.failover.ownership(&call.id, cx.services);
     let CallFailover {
         suspension,
         end_guard,
@@ -212,7 +210,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         dialog.skip(MAX_SKIPPED_REQUESTS);
     }
     if let Some(checkpoint) = suspension.take_room_move() {
-        events::follow_room(call, *checkpoint, cx);
+        events::follow_room(&mut call.sip(), *checkpoint, cx.node());
     }
     seat::settle(call, ownership, cx);
     call.drive(cx);

@@ -5,6 +5,7 @@
 //! OPTIONS. The call then goes on at its former RTP port, as after a restart (`in_place.rs`).
 
 use std::net::{IpAddr, SocketAddr};
+use std::time::Instant;
 
 use tandem_failover_io::Approach;
 use tandem_sip_io::{Resolver, host};
@@ -12,9 +13,10 @@ use tandem_sip_proto::{Flow, Message, Method};
 
 use super::address_check::AddressCheck;
 use super::seat::Seat;
-use super::{fence, floating_port, in_place, resume};
-use crate::call::media::probe;
-use crate::call::{CallContext, LiveCall, next_hop};
+use super::{fence, in_place, is_floating, resume};
+use crate::call::media::{CallMedia, probe};
+use crate::call::node::LocalNode;
+use crate::call::{CallContext, LiveCall, SipSession, next_hop};
 use crate::command::Restoration;
 use crate::services::Services;
 
@@ -34,7 +36,11 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
 }
 
 /// Handles the first audio at the call's port. A peer behind NAT has an unknown source, and must answer the OPTIONS.
-pub(super) fn handle_audio(call: &mut LiveCall, source: SocketAddr, cx: &mut CallContext<'_>) {
+pub(super) fn handle_audio(
+    call: &mut SipSession<'_>,
+    source: SocketAddr,
+    cx: &mut CallContext<'_>,
+) {
     let in_place = call.failover.in_place.as_ref();
     let is_known =
         call.peer.has_address(source.ip()) || in_place.is_some_and(|one| one.expects(source));
@@ -54,7 +60,7 @@ pub(super) fn handle_probe(call: &mut LiveCall, response: &Message, cx: &mut Cal
     let received = response.top_via().ok().and_then(|via| via.received());
     let check = call.failover.address_check();
     if check.is_some_and(|check| check.handle_response(received)) {
-        pass_and_invite(call, cx);
+        pass_and_invite(&mut call.sip(), cx);
     }
 }
 
@@ -100,13 +106,13 @@ pub(in crate::call) fn handle_request(
     cx: &mut CallContext<'_>,
 ) {
     if call.failover.address_check().is_some() && method != Method::Bye {
-        pass(call, cx);
-        in_place::keep_former_stream(call, cx);
+        pass(&mut call.sip(), cx.services, cx.now);
+        in_place::keep_former_stream(&mut call.sip(), cx.services, cx.now);
         call.failover.in_place = None;
         call.drive(cx);
     } else if method == Method::Invite
         && !call.failover.is_resuming()
-        && floating_port(call, cx).is_some()
+        && is_floating(&call.media, cx.config)
         && call.failover.in_place.take().is_some()
     {
         // The peer may be ignoring our re-INVITE, which must not cause a 491.
@@ -116,18 +122,18 @@ pub(in crate::call) fn handle_request(
 
 /// Stops the audio of a call while its address is not on this host: over IPv6, the kernel would still send from it. An
 /// address that has only been reported as moved may go on working for many seconds.
-pub(super) fn handle_address(call: &LiveCall, is_held: bool, cx: &CallContext<'_>) {
-    let is_gone = !is_held && !host::has_address(call.peer.flow().local.ip());
-    call.media.pause_sending(is_gone, cx.services);
+pub(super) fn handle_address(media: &CallMedia, flow: Flow, is_held: bool, services: &Services) {
+    let is_gone = !is_held && !host::has_address(flow.local.ip());
+    media.pause_sending(is_gone, services);
 }
 
 /// Moves a call that has left its floating address back there, by a re-INVITE from that address.
-pub(super) fn return_to(call: &mut LiveCall, ip: IpAddr, cx: &CallContext<'_>) {
-    let (Some(locals), Some(dialog)) = (cx.resolver.map(Resolver::locals), call.side.dialog())
+pub(super) fn return_to(call: &mut SipSession<'_>, ip: IpAddr, node: LocalNode<'_>) {
+    let (Some(locals), Some(dialog)) = (node.resolver.map(Resolver::locals), call.side.dialog())
     else {
         return;
     };
-    let (servers, tls_names) = next_hop::save(dialog, cx.node());
+    let (servers, tls_names) = next_hop::save(dialog, node);
     let present = dialog.flow();
     let name = tls_names.first().map_or("", String::as_str);
     let Some(flow) = locals.flow_from(Some(ip), present.transport, present.peer, name) else {
@@ -136,25 +142,25 @@ pub(super) fn return_to(call: &mut LiveCall, ip: IpAddr, cx: &CallContext<'_>) {
     tracing::debug!(call = %call.id, "a call without audio returns to its floating address");
     dialog.set_flow(flow);
     call.peer.set_flow(flow);
-    next_hop::restore(&mut call.side, flow, &servers, &tls_names, cx.node());
+    next_hop::restore(call.side, flow, &servers, &tls_names, node);
     call.failover.peer_media.offer_again();
 }
 
 /// The call does not wait for the re-INVITE. That connects again over TCP and TLS, refreshes the session, and wins back a
 /// peer that has just followed a standby. A call without its former port needs the re-INVITE, and `resume.rs` sends it.
-fn pass_and_invite(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    pass(call, cx);
+fn pass_and_invite(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) {
+    pass(call, cx.services, cx.now);
     if call.failover.is_in_place()
         && let Some(take_over) = &call.failover.take_over
-        && let Some(invite) = take_over.invite(&mut call.media)
+        && let Some(invite) = take_over.invite(call.media)
     {
         let _ = call.ask(invite, cx.endpoint, cx.now);
-        in_place::keep_former_stream(call, cx);
+        in_place::keep_former_stream(call, cx.services, cx.now);
     }
 }
 
-fn pass(call: &mut LiveCall, cx: &CallContext<'_>) {
-    call.failover.seat = Seat::Inherited(cx.now);
+fn pass(call: &mut SipSession<'_>, services: &Services, now: Instant) {
+    call.failover.seat = Seat::Inherited(now);
     tracing::debug!(call = %call.id, "the peer of a call is heard at its floating address");
     if let Some(take_over) = &mut call.failover.take_over
         && let Some(check) = take_over.take_address_check()
@@ -162,5 +168,5 @@ fn pass(call: &mut LiveCall, cx: &CallContext<'_>) {
     {
         dialog.skip(check.skipped_requests());
     }
-    call.media.pause_sending(false, cx.services);
+    call.media.pause_sending(false, services);
 }

@@ -14,7 +14,7 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_telemetry::instruments;
 
 use super::dialog_owner::DialogOwner;
-use super::{fence, floating_port, is_established, path, save};
+use super::{fence, is_established, is_floating, path, save};
 use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall};
 use crate::command::HandOverOrder;
@@ -28,10 +28,10 @@ pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
                 id: call.id.clone(),
                 residency: call.info.residency.clone(),
                 peer: call.peer.flow().peer.ip().to_canonical(),
-                reception: path::reception(call, cx),
+                reception: path::reception(&call.id, &call.failover, &call.media, cx.services),
                 mobility: mobility(call, cx),
                 may_reconnect: call.peer.flow().transport.is_reliable() && call.side.is_direct(),
-                is_floating: floating_port(call, cx).is_some(),
+                is_floating: is_floating(&call.media, cx.config),
             });
             let _ = requester.send(described.collect());
         }
@@ -56,7 +56,7 @@ pub(super) fn handle_order(order: HandOverOrder, cx: &mut CallContext<'_>) {
 }
 
 fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
-    if !is_established(call) {
+    if !is_established(&call.state_machine, &call.media) {
         return Mobility::Unanswered;
     }
     // A drain and an operator may both want to move the call. One that has panicked is about to end.
@@ -150,7 +150,10 @@ pub(in crate::call) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut Cal
 /// Saves an established call, and leaves it to another process. Returns `false` if the call is not established, or has
 /// no copy from which it can be continued.
 fn leave(call: &mut LiveCall, cx: &CallContext<'_>) -> bool {
-    if call.closing.is_some() || call.has_panicked || !is_established(call) {
+    if call.closing.is_some()
+        || call.has_panicked
+        || !is_established(&call.state_machine, &call.media)
+    {
         return false;
     }
     // A call in the middle of a take-over cannot be saved, but still has the copy that it came with.

@@ -12,9 +12,9 @@ use tandem_rtp_io::Reservation;
 use tandem_rtp_proto::sdp::{AudioStream, Session};
 use tandem_sip_proto::{DialogClient, Flow};
 
+use crate::call::SipSession;
 use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
-use crate::call::{CallContext, LiveCall};
 use crate::saved_call::SavedCall;
 use crate::services::Services;
 
@@ -121,14 +121,14 @@ impl Sequel {
 }
 
 /// Makes the former stream the agreed one, unless there is a newer one. That completes the take-over.
-pub(super) fn keep_former_stream(call: &mut LiveCall, cx: &CallContext<'_>) {
+pub(super) fn keep_former_stream(call: &mut SipSession<'_>, services: &Services, now: Instant) {
     if let Some(in_place) = &mut call.failover.in_place
-        && let Some(stream) = in_place.restore_session(&call.id, &call.requests, &mut call.media)
+        && let Some(stream) = in_place.restore_session(call.id, call.requests, call.media)
     {
-        call.apply_stream(stream, cx.services);
+        call.apply_stream(stream, services);
         // A peer that rejects the re-INVITE still expects its session to be refreshed.
         if let Some(take_over) = &call.failover.take_over {
-            call.session = take_over.former_timer(cx.now);
+            *call.session = take_over.former_timer(now);
         }
     }
 }

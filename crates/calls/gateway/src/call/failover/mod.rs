@@ -39,9 +39,9 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_call::Input;
+use tandem_call::Call;
 use tandem_dispatch::Entry;
-use tandem_failover_io::{Advice, EndGuard, FloatingPort, MovedAudio, PortState};
+use tandem_failover_io::{Advice, EndGuard, MovedAudio, Ownership};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::{Restrictions, SavedRoom};
 use tandem_rtp_proto::Trust;
@@ -60,9 +60,10 @@ use self::seat::Seat;
 use self::unanswered::Unanswered;
 use super::media::CallMedia;
 use super::session_timer::SessionRefresh;
-use super::{CallContext, LiveCall};
+use super::{CallContext, LiveCall, SipSession};
 use crate::command::orders::RoomBridge;
 use crate::command::{FailoverOrder, Order};
+use crate::config::GatewayConfig;
 use crate::saved_call::{SKIPPED_REQUESTS, SavedCall, SavedParts};
 use crate::services::Services;
 use crate::sip::request::IncomingRequest;
@@ -279,6 +280,23 @@ impl CallFailover {
         services.replication.copies().save_bye(call)
     }
 
+    fn ownership(&self, call: &CallId, services: &Services) -> Ownership {
+        if self.copy.exists() {
+            services.replication.copies().ownership(call)
+        } else {
+            Ownership::Certain
+        }
+    }
+
+    /// Whether an answered call that cannot be suspended may send its BYE. Otherwise it must end without one.
+    pub(super) fn may_end_at_once(&self, call: &CallId, services: &Services) -> bool {
+        // A gateway that has been offered the call may have it by now.
+        !self.is_frozen()
+            && self
+                .end_guard
+                .may_end_at_once(self.ownership(call, services))
+    }
+
     /// Notes a request of the peer in the dialog.
     pub(super) fn handle_request(&mut self) {
         self.end_guard.handle_request();
@@ -372,9 +390,11 @@ impl CallFailover {
 }
 
 impl LiveCall {
-    /// See [`seat::handle_displacement`].
+    /// Handles the entry of another participant with the call's identity.
     pub(super) fn handle_displacement(&mut self, cx: &mut CallContext<'_>) {
-        seat::handle_displacement(self, cx);
+        if !seat::dispute(&mut self.failover, &self.id, self.slot, cx) {
+            self.end(ReasonCode::DuplicateIdentity, cx);
+        }
     }
 
     /// Notes that the call may have changed, so that its copy follows.
@@ -398,7 +418,7 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         .as_ref()
         .is_some_and(|in_place| in_place.is_due(cx.now))
     {
-        in_place::keep_former_stream(call, cx);
+        in_place::keep_former_stream(&mut call.sip(), cx.services, cx.now);
     }
     resume::advance(call, cx);
     audio::advance(call, cx);
@@ -410,9 +430,9 @@ pub(super) fn handle_source(call: &mut LiveCall, source: SocketAddr, cx: &mut Ca
         return;
     }
     if call.failover.address_check().is_some() {
-        floating::handle_audio(call, source, cx);
+        floating::handle_audio(&mut call.sip(), source, cx);
     } else {
-        in_place::keep_former_stream(call, cx);
+        in_place::keep_former_stream(&mut call.sip(), cx.services, cx.now);
     }
     call.drive(cx);
 }
@@ -424,70 +444,89 @@ pub(super) fn handle_media(call: &mut LiveCall, is_flowing: bool, cx: &mut CallC
         cx.services.replication.copies().note_audio(&call.id);
     }
     if is_expected && !is_flowing {
-        path::report_stall(call, cx);
+        path::report_stall(
+            &call.id,
+            &call.failover.peer_media,
+            &call.media,
+            cx.node(),
+            cx.now,
+        );
     }
     let peer_media = &mut call.failover.peer_media;
     let due_at = peer_media.poll_timeout();
     let is_outdated = peer_media.handle_media(is_flowing, is_expected, cx.now);
     let has_new_timeout = peer_media.poll_timeout() != due_at;
     // A second host with the floating address learns from the copy that it may be getting the audio.
-    if is_outdated || floating_port(call, cx).is_some() {
+    if is_outdated || is_floating(&call.media, cx.config) {
         call.save_soon(cx.failover, cx.services, cx.now);
     }
-    fence::handle_media(call, is_flowing, cx);
+    fence::handle_media(&mut call.sip(), is_flowing, cx);
     if has_new_timeout {
         call.drive(cx);
     }
 }
 
-/// Handles the final response to a re-INVITE, after its SDP was applied. Returns whether it was that of a hand-over or
-/// a take-over.
+/// What the final response to a re-INVITE means for its call.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ReinviteOutcome {
+    /// It counts as the response to a refresh of the session.
+    Refresh,
+    /// It was that of a hand-over or a take-over, and is no concern of the session timer.
+    Handled,
+    /// The peer has hung up, and its BYE has gone to another process.
+    PeerGone,
+}
+
+/// Handles the final response to a re-INVITE, after its SDP was applied.
 pub(super) fn handle_response(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     response: &Message,
-    cx: &CallContext<'_>,
-) -> bool {
-    if audio::handle_response(call, response, cx) {
-        return true;
+    services: &Services,
+    now: Instant,
+) -> ReinviteOutcome {
+    let outcome =
+        call.failover
+            .peer_media
+            .handle_response(response.status(), call.media, services, now);
+    if outcome != ReinviteOutcome::Refresh {
+        return outcome;
     }
     if call.failover.is_in_place() {
         if (200..300).contains(&response.status()) {
-            call.session = SessionRefresh::of_answer(response, cx.now);
+            *call.session = SessionRefresh::of_answer(response, now);
         }
         // The peer's audio is usually faster than its response, and has completed the take-over.
         let has_entered = !call.failover.is_resuming();
         let sequel = Sequel::of(response.status(), has_entered);
-        match sequel {
-            Sequel::KeepFormerStream => in_place::keep_former_stream(call, cx),
-            Sequel::HangUp => {
-                call.handle_input(Input::HangupRequested(ReasonCode::NodeLost), cx.now)
-            }
-            Sequel::AwaitRepetition | Sequel::LeaveToTakeOver => {}
+        if sequel == Sequel::KeepFormerStream {
+            in_place::keep_former_stream(call, services, now);
         }
         if sequel != Sequel::AwaitRepetition {
             call.failover.in_place = None;
         }
-        // This was no refresh, so its rejection is no concern of the session timer.
+        if sequel == Sequel::HangUp {
+            return ReinviteOutcome::PeerGone;
+        }
         if has_entered {
-            return true;
+            return ReinviteOutcome::Handled;
         }
     }
     if let Some(arrival) = &mut call.failover.arrival
         && arrival.awaits_response()
     {
-        arrival.handle_response(response, &mut call.session, cx.now);
-        return true;
+        arrival.handle_response(response, call.session, now);
+        return ReinviteOutcome::Handled;
     }
     let Some(take_over) = &mut call.failover.take_over else {
-        return false;
+        return ReinviteOutcome::Refresh;
     };
     if call.media.stream().is_some() {
-        call.session = SessionRefresh::of_answer(response, cx.now);
+        *call.session = SessionRefresh::of_answer(response, now);
     } else {
         let is_caller = call.side.dialog().is_some_and(|dialog| dialog.is_caller());
-        take_over.handle_refusal(&call.id, response.status(), is_caller, cx.services, cx.now);
+        take_over.handle_refusal(call.id, response.status(), is_caller, services, now);
     }
-    true
+    ReinviteOutcome::Handled
 }
 
 /// Handles the final response to an OPTIONS. Returns whether it was that of a take-over, or has shown that the call has moved.
@@ -509,30 +548,16 @@ pub(super) fn handle_probe(
 }
 
 /// Whether the call is answered, and the caller has confirmed that.
-fn is_established(call: &LiveCall) -> bool {
-    call.state_machine.is_answered() && call.media.trust() != Trust::Unconfirmed
+fn is_established(state_machine: &Call, media: &CallMedia) -> bool {
+    state_machine.is_answered() && media.trust() != Trust::Unconfirmed
 }
 
-/// The port of a call, for its copy. `None` unless it is at a floating address.
-fn floating_port(call: &LiveCall, cx: &CallContext<'_>) -> Option<FloatingPort> {
-    let address = call.media.local();
-    let local_ip = cx.config.local_floating_ip(address.ip())?;
-    let state = if !is_established(call) {
-        PortState::Ringing
-    } else if call.media.is_two_way() && !call.failover.peer_media.is_flowing() {
-        PortState::Stalled
-    } else {
-        PortState::Active
-    };
-    Some(FloatingPort {
-        address,
-        local_ip,
-        state,
-    })
+fn is_floating(media: &CallMedia, config: &GatewayConfig) -> bool {
+    config.local_floating_ip(media.local().ip()).is_some()
 }
 
 /// Applies the advice of the failover protocol. [`LiveCall::drive`] must follow.
-fn advise(call: &mut LiveCall, advice: Advice, cx: &CallContext<'_>) {
+fn advise(call: &mut SipSession<'_>, advice: Advice, cx: &CallContext<'_>) {
     match (advice, &mut call.failover.take_over) {
         (Advice::Withdraw, Some(take_over)) => take_over.withdraw(cx.now),
         (Advice::Uncontested, Some(take_over)) => take_over.end_contest(),
@@ -548,8 +573,10 @@ fn advise(call: &mut LiveCall, advice: Advice, cx: &CallContext<'_>) {
                 dialog.skip(SKIPPED_REQUESTS.saturating_mul(epochs));
             }
         }
-        (Advice::Address { is_held }, _) => floating::handle_address(call, is_held, cx),
-        (Advice::Return(ip), _) => floating::return_to(call, ip, cx),
+        (Advice::Address { is_held }, _) => {
+            floating::handle_address(call.media, call.peer.flow(), is_held, cx.services)
+        }
+        (Advice::Return(ip), _) => floating::return_to(call, ip, cx.node()),
     }
 }
 
@@ -564,7 +591,7 @@ pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
         Order::HandOver(order) => hand_over::handle_order(order, cx),
         Order::Advise(id, advice) => {
             cx.with_call_by_id(&id, |call, cx| {
-                advise(call, advice, cx);
+                advise(&mut call.sip(), advice, cx);
                 call.drive(cx);
             });
         }

@@ -176,7 +176,7 @@ fn continue_call(
         call.failover.in_place = Some(Box::new(in_place));
     }
     if let Restoration::HandOver(requester) = restoration {
-        arrival::begin(call, requester, cx);
+        arrival::begin(&mut call.sip(), requester, cx);
     }
     call.drive(cx);
     // The account may have been disabled at a revision that this thread has already checked.

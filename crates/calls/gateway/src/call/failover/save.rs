@@ -6,14 +6,18 @@
 
 use bytes::Bytes;
 use tandem_call_log::CallState;
+use tandem_failover_io::{FloatingPort, PortState};
 use tandem_model::CallId;
 use tandem_outbound::{CallChange, SaveOutcome};
 use tandem_rtp_proto::Trust;
 use tandem_sip_proto::{Endpoint, Flow};
 
-use super::{floating_port, is_established};
+use super::audio::PeerMedia;
+use super::is_established;
+use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side, next_hop};
+use crate::config::GatewayConfig;
 use crate::saved_call::{RingingCall, outline, to_wire};
 
 /// Whether a call may have state that its copy lacks.
@@ -27,7 +31,7 @@ pub(super) fn may_have_news(call: &LiveCall) -> bool {
     }
     if call.is_answered() {
         // Until the ACK, an earlier copy is the better one: it still has the INVITE, or the dialog that is being replaced.
-        return is_established(call) || !call.failover.copy.exists();
+        return is_established(&call.state_machine, &call.media) || !call.failover.copy.exists();
     }
     // A received INVITE never changes. Ours does, with each challenge, target and early dialog.
     matches!(call.side, Side::Outbound(_)) || !call.failover.copy.has_residency()
@@ -93,8 +97,13 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
         return false;
     }
     // Without the ACK the source may be forged, and must not get a re-INVITE.
-    let is_ringing = !is_established(call);
-    let floating_port = floating_port(call, cx);
+    let is_ringing = !is_established(&call.state_machine, &call.media);
+    let floating_port = floating_port(
+        &call.media,
+        &call.failover.peer_media,
+        is_ringing,
+        cx.config,
+    );
     // At a floating address, a caller that has missed the 200 repeats its INVITE to the next gateway, which must end this call.
     if is_ringing && call.is_answered() && floating_port.is_none() {
         return false;
@@ -121,6 +130,29 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true
+}
+
+/// `None` unless the call is at a floating address.
+fn floating_port(
+    media: &CallMedia,
+    peer_media: &PeerMedia,
+    is_ringing: bool,
+    config: &GatewayConfig,
+) -> Option<FloatingPort> {
+    let address = media.local();
+    let local_ip = config.local_floating_ip(address.ip())?;
+    let state = if is_ringing {
+        PortState::Ringing
+    } else if media.is_two_way() && !peer_media.is_flowing() {
+        PortState::Stalled
+    } else {
+        PortState::Active
+    };
+    Some(FloatingPort {
+        address,
+        local_ip,
+        state,
+    })
 }
 
 /// `None` if the call has no record.

@@ -8,12 +8,13 @@ use std::time::{Duration, Instant};
 
 use tandem_call::Input;
 use tandem_failover_io::Ownership;
-use tandem_model::ReasonCode;
+use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::ECHO_ROOM;
 
-use super::floating_port;
-use crate::call::{CallContext, LiveCall};
+use super::{CallFailover, is_floating};
+use crate::call::{CallContext, LiveCall, SipSession};
 use crate::saved_call::from_wire;
+use crate::slot::Slot;
 
 /// How long the former primary stays in the room, unless the new one displaces it earlier.
 const ENTRY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -35,20 +36,25 @@ pub(super) enum Seat {
     Lost,
 }
 
-/// Handles the entry of another participant with the call's identity. That may be this call, at a node that has taken it
-/// over, so the other nodes are asked first.
-pub(super) fn handle_displacement(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    call.failover
-        .suspend(&call.id, call.slot, cx.failover, cx.services);
-    if let Seat::Inherited(since) = call.failover.seat
+/// Suspends a displaced call whose rival may be its own former primary, until the other nodes have been asked. Returns
+/// `false` if the call has lost its seat, and must end.
+pub(super) fn dispute(
+    failover: &mut CallFailover,
+    call: &CallId,
+    slot: Slot,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    // The rival may also be this call at a node that has taken it over, so even its end must wait for the others.
+    failover.suspend(call, slot, cx.failover, cx.services);
+    if let Seat::Inherited(since) = failover.seat
         && cx.now < since + RIVALRY_TIME
-        && call.failover.is_suspended()
+        && failover.is_suspended()
     {
-        call.failover.seat = Seat::Disputed(since);
-    } else {
-        call.failover.seat = Seat::Lost;
-        call.end(ReasonCode::DuplicateIdentity, cx);
+        failover.seat = Seat::Disputed(since);
+        return true;
     }
+    failover.seat = Seat::Lost;
+    false
 }
 
 /// Lets a displaced call enter again, once the other nodes have been asked. [`LiveCall::drive`] must follow.
@@ -83,13 +89,13 @@ pub(super) fn settle(call: &mut LiveCall, ownership: Ownership, cx: &mut CallCon
 
 /// Silences a call that has moved away, but keeps it in its room, which might otherwise close. Returns `false` when the call
 /// must be dropped.
-pub(super) fn keep(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+pub(super) fn keep(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> bool {
     match call.failover.seat {
         Seat::Kept(until) => cx.now < until,
         Seat::Own | Seat::Inherited(_) if is_worth_keeping(call, cx) => {
             call.media.pause_sending(true, cx.services);
             call.failover
-                .suspend(&call.id, call.slot, cx.failover, cx.services);
+                .suspend(call.id, call.slot, cx.failover, cx.services);
             call.failover.seat = Seat::Kept(cx.now + ENTRY_TIMEOUT);
             true
         }
@@ -97,15 +103,14 @@ pub(super) fn keep(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
     }
 }
 
-fn is_worth_keeping(call: &LiveCall, cx: &CallContext<'_>) -> bool {
+fn is_worth_keeping(call: &SipSession<'_>, cx: &CallContext<'_>) -> bool {
     let room = cx
         .services
         .plane
         .calls()
-        .get(&call.id)
+        .get(call.id)
         .and_then(|record| record.room);
-    floating_port(call, cx).is_some()
-        && call.is_answered()
+    is_floating(call.media, cx.config) && call.is_answered
         && call.participant.id().is_some()
         // Nobody displaces a participant of the echo room.
         && room.is_some_and(|room| room.as_str() != ECHO_ROOM)

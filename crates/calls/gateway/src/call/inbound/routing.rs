@@ -20,7 +20,7 @@ use tandem_model::{CallId, DispatchRule, HttpMethod, Pin, ReasonCode, RoutingPol
 
 use self::ask::ask;
 use self::failure::Failure;
-use crate::call::{CallContext, Inbound, LiveCall, Side};
+use crate::call::{CallContext, Inbound, LiveCall, Side, SipSession};
 use crate::callbacks::PendingCallback;
 use crate::command::RouteResponse;
 use crate::record;
@@ -92,8 +92,8 @@ impl CallRouting {
 }
 
 /// Begins to route a call that is about to enter its room. `None` if it may enter now.
-pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
-    let Side::Inbound(inbound) = &call.side else {
+pub(in crate::call) fn begin(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Option<Input> {
+    let Side::Inbound(inbound) = &*call.side else {
         return None;
     };
     let spec = &inbound.rule.spec;
@@ -108,10 +108,10 @@ pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
         ..
     }) = policy
     else {
-        return Some(decide(call.side.inbound()?, &call.id, None, cx.services));
+        return Some(decide(call.side.inbound()?, call.id, None, cx.services));
     };
     let timeout = timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
-    let timeline = cx.services.timeline(&call.id, call.side.sip_call_id());
+    let timeline = cx.services.timeline(call.id, call.side.sip_call_id());
     let step = timeline.begin(StepKind::RoutingCallback, HttpMethod::Post, url);
     // Forged INVITEs must not become requests to the application.
     let asked = if cx.edge.shares().is_flood(call.slot) {
@@ -127,13 +127,13 @@ pub(in crate::call) fn begin(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
                 since: cx.now,
             }));
             call.side.inbound()?.routing.0 = state;
-            report::asked(&call.id, cx.services);
+            report::asked(call.id, cx.services);
             Some(Input::Routing)
         }
         Err(failure) => {
             step.finish(|step| failure.describe(step));
-            report::failed(&call.id, &failure, Duration::ZERO, cx.services);
-            Some(decide(call.side.inbound()?, &call.id, None, cx.services))
+            report::failed(call.id, &failure, Duration::ZERO, cx.services);
+            Some(decide(call.side.inbound()?, call.id, None, cx.services))
         }
     }
 }

@@ -15,7 +15,7 @@ use super::attempts::TrunkAttempt;
 use super::redirect::Redirects;
 use super::{Outbound, Stage, placing};
 use crate::call::node::LocalNode;
-use crate::call::{CallContext, LiveCall, Side};
+use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::command::CallCommand;
 use crate::command::orders::FoundTrunk;
 use crate::outbound::trunk_search::has_untried;
@@ -69,8 +69,10 @@ pub(crate) fn handle_found(
     let Some(found) = found else {
         return call.feed(refusal, cx);
     };
-    match send_invite(call, &found, cx) {
+    match send_invite(&mut call.sip(), &found, cx) {
         Ok(()) => {
+            call.final_status = 0;
+            call.trunk_call = call.side.trunk_series().map(TrunkSeries::begin_call);
             instruments::route_set_failover(match outcome {
                 AttemptOutcome::Silent => "silent",
                 AttemptOutcome::Refused | AttemptOutcome::Served => "refused",
@@ -86,27 +88,17 @@ pub(crate) fn handle_found(
             if let Some(permit) = permit {
                 permit.give_back();
             }
-            if !seek_again(call, request, outcome, cx) {
+            if let Side::Outbound(outbound) = &mut call.side
+                && !outbound.seek_trunk(request, outcome, call.slot, cx.node())
+            {
                 call.feed(refusal, cx);
             }
         }
     }
 }
 
-fn seek_again(
-    call: &mut LiveCall,
-    rest: OutboundRequest,
-    outcome: AttemptOutcome,
-    cx: &CallContext<'_>,
-) -> bool {
-    let Side::Outbound(outbound) = &mut call.side else {
-        return false;
-    };
-    outbound.seek_trunk(rest, outcome, call.slot, cx.node())
-}
-
 fn send_invite(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     found: &FoundTrunk,
     cx: &mut CallContext<'_>,
 ) -> Result<(), ReasonCode> {
@@ -143,7 +135,7 @@ fn send_invite(
     call.media.redial(session, local, flow, cx.services);
     call.peer.set_flow(flow);
     change_trunk(call, request, &uac, flow, cx);
-    if let Side::Outbound(outbound) = &mut call.side {
+    if let Side::Outbound(outbound) = call.side {
         outbound.offered = offered;
         outbound.updated = None;
         outbound.redirects = Redirects::new(uac.uri());
@@ -158,7 +150,7 @@ fn send_invite(
 
 /// Shows the new trunk in the call, its participant, its record and the metrics.
 fn change_trunk(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     request: &OutboundRequest,
     uac: &Uac,
     flow: Flow,
@@ -168,31 +160,29 @@ fn change_trunk(
         // A route set only moves on from a trunk that has failed the call.
         former.ended_unanswered(Blame::Carrier);
     }
-    let Side::Outbound(outbound) = &mut call.side else {
+    let Side::Outbound(outbound) = call.side else {
         return;
     };
-    let before = outbound.entry(&call.id).attributes;
+    let before = outbound.entry(call.id).attributes;
     outbound.request = request.clone();
     outbound.request.dial.drop_unused_numbers();
     outbound.failure = None;
     if let Some(attempt) = &mut outbound.attempt {
         attempt.begin(cx.now);
     }
-    let after = outbound.entry(&call.id).attributes;
+    let after = outbound.entry(call.id).attributes;
     let changes = changed_attributes(&before, &after);
     if call.participant.exists() {
         call.participant.set_attributes(&changes, cx.services);
     }
-    call.final_status = 0;
     call.info.caller = request.dial.from_number.as_str().into();
-    call.trunk_call = call.side.trunk_series().map(TrunkSeries::begin_call);
     let invite = SentInvite {
         sip_call_id: &headers::text(call.side.sip_call_id()),
         from: uac.from(),
         request_uri: uac.uri(),
     };
     let next = record::outbound(request, invite, flow);
-    cx.services.plane.calls().update(&call.id, |record| {
+    cx.services.plane.calls().update(call.id, |record| {
         record.parties = next.parties;
         record.verdict = next.verdict;
         record.peer_reason = None;

@@ -17,7 +17,7 @@ use super::{Outbound, Stage, early_media};
 use crate::call::node::LocalNode;
 use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
-use crate::call::{CallContext, LiveCall, Side};
+use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::call_info::CallInfo;
 use crate::command::ReferOutcome;
 use crate::record::steps;
@@ -55,13 +55,14 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
                 call.report_status(StatusEvent::Ringing, cx.services);
             }
             (
-                apply_progress(call, &message, cx.services),
+                apply_progress(&mut call.sip(), &message, cx.services),
                 message.status(),
             )
         }
         UacEvent::Answered(answered) => {
             outbound.note_answer(form, cx.services);
-            let input = apply_answer(call, *answered, &tried, cx.now, cx.services);
+            call.final_status = answered.message.status();
+            let input = apply_answer(&mut call.sip(), *answered, &tried, cx.now, cx.services);
             // An answer with unusable SDP is hung up, so the referrer must not take it for a success.
             if input == Input::Answered {
                 complete_transfer(&mut call.side, cx.node());
@@ -75,7 +76,9 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
         }
         // The referrer learns of a refusal when the call has ended.
         UacEvent::Refused(refused) => {
-            return Some(Vec::from_iter(apply_refusal(call, &refused, &tried, cx)));
+            call.final_status = refused.status;
+            let input = apply_refusal(&mut call.sip(), &refused, &tried, cx);
+            return Some(Vec::from_iter(input));
         }
     };
     if let Some(referrer) = referrer {
@@ -139,16 +142,15 @@ impl Outbound {
 
 /// Returns no input if the call goes on to another trunk.
 fn apply_refusal(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     refused: &Refused,
     tried: &[TriedTarget],
     cx: &CallContext<'_>,
 ) -> Option<Input> {
-    let Side::Outbound(outbound) = &mut call.side else {
+    let Side::Outbound(outbound) = call.side else {
         return None;
     };
-    call.final_status = refused.status;
-    cx.services.plane.calls().update(&call.id, |record| {
+    cx.services.plane.calls().update(call.id, |record| {
         record.peer_reason = refused.message.as_ref().and_then(headers::peer_reason);
         steps::set_attempts(record, tried, cx.now);
     });
@@ -162,13 +164,13 @@ fn apply_refusal(
     if let Some(failure) = failure
         && outbound.seek_trunk(outbound.request.clone(), failure, call.slot, cx.node())
     {
-        early_media::abandon(outbound, &mut call.media, call.peer.flow(), cx.services);
+        early_media::abandon(outbound, call.media, call.peer.flow(), cx.services);
         return None;
     }
     Some(input)
 }
 
-fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -> Vec<Input> {
+fn apply_progress(call: &mut SipSession<'_>, message: &Message, services: &Services) -> Vec<Input> {
     let mut inputs = vec![Input::Ringing];
     if let Some(description) = message.session_description()
         && let Ok(stream) = call.media.session_mut().take_answer(&description)
@@ -176,25 +178,25 @@ fn apply_progress(call: &mut LiveCall, message: &Message, services: &Services) -
         call.apply_stream(stream, services);
         inputs.push(Input::EarlyMedia);
     } else if message.status() == 180 {
-        early_media::handle_ringing(&call.side, &call.media, services);
+        early_media::handle_ringing(call.side, call.media, services);
     }
     let known = call
         .profile()
         .header_filter(services)
         .attributes(message, None);
-    add_attributes(&known, &mut call.participant, &mut call.info, services);
+    add_attributes(&known, call.participant, call.info, services);
     inputs
 }
 
 fn apply_answer(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     answered: Answered,
     tried: &[TriedTarget],
     now: Instant,
     services: &Services,
 ) -> Input {
     let token = Token::Call(call.slot).pack();
-    call.requests = DialogClient::new(token, answered.digest.clone(), rand::random())
+    *call.requests = DialogClient::new(token, answered.digest.clone(), rand::random())
         .after_invite(answered.tx, answered.sequence);
     let Answered {
         message,
@@ -207,16 +209,15 @@ fn apply_answer(
     let mut made = filter.attributes(&message, call.profile().header_rules());
     made.extend(filter.dialog_attributes(call.side.sip_call_id(), dialog.remote_tag()));
     made.extend([headers::time_attribute(attribute::ANSWER_TIME)]);
-    call.session = SessionRefresh::of_answer(&message, now);
+    *call.session = SessionRefresh::of_answer(&message, now);
     call.peer.set_flow(flow);
     call.media.trust_peer(flow, services);
-    services.plane.calls().update(&call.id, |record| {
+    services.plane.calls().update(call.id, |record| {
         record.parties.source = flow.peer;
         record.parties.transport = flow.transport.as_str();
         steps::set_attempts(record, tried, now);
     });
-    call.final_status = message.status();
-    if let Side::Outbound(outbound) = &mut call.side {
+    if let Side::Outbound(outbound) = call.side {
         // The INVITE was forked, and the callee that has answered knows nothing of another callee's UPDATE.
         if let Some((tag, before)) = outbound.updated.take()
             && *tag != *dialog.remote_tag()
@@ -226,8 +227,8 @@ fn apply_answer(
         outbound.stage = Stage::Talking(Box::new(dialog));
     }
     call.peer
-        .begin_dialog(call.side.dialog(), &call.info, call.id.project());
-    add_attributes(&made, &mut call.participant, &mut call.info, services);
+        .begin_dialog(call.side.dialog(), call.info, call.id.project());
+    add_attributes(&made, call.participant, call.info, services);
     let agreed = match message.session_description() {
         // A provisional response had the SDP answer.
         None => call.media.session().agreed().copied(),

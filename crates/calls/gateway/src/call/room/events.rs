@@ -6,8 +6,9 @@ use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
 use super::rpc::PhoneMethod;
 use super::{RoomParticipant, relayed_audio, rpc};
+use crate::call::node::LocalNode;
 use crate::call::script::{conference, dial};
-use crate::call::{CallContext, LiveCall, recording};
+use crate::call::{CallContext, LiveCall, SipSession, recording};
 use crate::forwarders::sink;
 
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
@@ -117,14 +118,18 @@ pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut Call
 }
 
 /// Enters the call's room again, on the node that it has moved to.
-pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &CallContext<'_>) {
-    let sink = sink(call.slot, cx.command_sender);
+pub(in crate::call) fn follow_room(
+    call: &mut SipSession<'_>,
+    checkpoint: Checkpoint,
+    node: LocalNode<'_>,
+) {
+    let sink = sink(call.slot, node.command_sender);
     if let Some(leg) = call.media.leg() {
-        let audio = relayed_audio(call.profile(), &call.media);
+        let audio = relayed_audio(call.profile(), call.media);
         // Resets the other party's state, because the room's new node only reports one that differs from `Normal`.
         sink.room_event(RoomEvent::OtherParty(OtherParty::Normal));
         let now = tandem_telemetry::now();
-        let participant = cx.cluster.reenter(
+        let participant = node.cluster.reenter(
             checkpoint,
             call.info.residency.clone(),
             leg,
@@ -132,7 +137,7 @@ pub(crate) fn follow_room(call: &mut LiveCall, checkpoint: Checkpoint, cx: &Call
             sink,
             now,
         );
-        call.participant = participant.map_or(RoomParticipant::Absent, RoomParticipant::Remote);
+        *call.participant = participant.map_or(RoomParticipant::Absent, RoomParticipant::Remote);
     }
 }
 

@@ -328,7 +328,7 @@ fn peer_changed(call: &mut LiveCall, stream: Option<AudioStream>, services: &Ser
         .map(|name| (name, shown.get(name).map_or("", |value| &**value)));
     call.participant.set_attributes(&known, services);
     match stream {
-        Some(stream) => call.apply_stream(stream, services),
+        Some(stream) => call.sip().apply_stream(stream, services),
         None => call.media.await_answer(),
     }
 }
