@@ -91,7 +91,9 @@ impl LiveCall {
                 return;
             } else if let Some(inputs) = responses::next_inputs(self, cx) {
                 self.handle_inputs(inputs, cx.now);
-            } else if let Some(action) = script::poll_action(self, cx.node(), cx.now) {
+            } else if script::may_run(self)
+                && let Some(action) = self.script_runner(cx.node(), cx.now).poll_action()
+            {
                 let input = self.carry_out_action(action, cx);
                 self.handle_inputs(input, cx.now);
             } else {
@@ -410,7 +412,12 @@ impl LiveCall {
         self.clean_up(cx, |call, cx| cx.siprec.end(&call.id, cx.endpoint, cx.now));
         self.clean_up(cx, |call, cx| {
             fail_point("release", &call.id);
-            script::end(call, reason, cx);
+            // A call that goes on at another gateway has not ended for its application.
+            let is_reported_here =
+                reason != ReasonCode::TakenOver && !call.failover.is_reported_elsewhere();
+            if let Some(recording) = call.script_runner(cx.node(), cx.now).end(is_reported_here) {
+                call.status_callbacks.set_recording(recording);
+            }
         });
         self.clean_up(cx, |call, cx| fallback_call::end(call, reason, cx));
         self.clean_up(cx, |call, cx| ringing::end(call, reason, cx));

@@ -64,7 +64,9 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
                 early_media::handle_arrival(&call.side, &mut call.media, cx.services);
             }
             call.confirm_by_media(cx);
-            failover::handle_source(call, source, cx);
+            if failover::handle_source(&mut call.sip(), source, cx) {
+                call.drive(cx);
+            }
         }
         MediaEvent::Digit(key) => handle_key(call, DtmfSource::Events, key, cx),
         MediaEvent::DtmfDetected(key) => handle_key(call, DtmfSource::Tone, key, cx),

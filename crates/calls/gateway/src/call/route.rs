@@ -97,7 +97,11 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
             events::follow_room(&mut call.sip(), *checkpoint, cx.node());
         }
         CallCommand::RoomMoved(checkpoint) => fence::room_moved(&mut call.sip(), checkpoint, cx),
-        CallCommand::RoomBound(residency) => events::room_bound(call, &residency, cx),
+        CallCommand::RoomBound(residency) => {
+            if events::room_bound(&mut call.sip(), &residency, cx) {
+                call.save_soon(cx.failover, cx.services, cx.now);
+            }
+        }
         CallCommand::AgentJoined(name) => events::agent_joined(call, &name, cx),
         CallCommand::Key(key) => events::handle_key(call, key, cx),
         CallCommand::Rpc(request) => events::handle_rpc(call, &request, cx),
@@ -106,7 +110,14 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
         CallCommand::LastAttributes(attributes) => {
             call.participant = RoomParticipant::Removed(attributes);
         }
-        CallCommand::Routed(response) => routing::handle_response(call, *response, cx),
+        CallCommand::Routed(response) => {
+            if call.closing.is_none()
+                && let Some(input) =
+                    routing::handle_response(&mut call.sip(), *response, cx.services, cx.now)
+            {
+                call.feed(input, cx);
+            }
+        }
         CallCommand::Script(event) => {
             script::handle_event(call, *event, ringing::dial::check_document, cx);
         }

@@ -32,10 +32,16 @@ impl LiveCall {
         if !self.accept_or_refuse(request, cx) {
             return;
         }
-        floating::handle_request(self, method, cx);
+        if floating::handle_request(&mut self.sip(), method, cx) {
+            self.drive(cx);
+        }
         match method {
             Method::Bye => self.handle_bye(request, cx),
-            Method::Invite | Method::Update => reinvite::handle(self, request, cx),
+            Method::Invite | Method::Update => {
+                if reinvite::handle(&mut self.sip(), request, cx) {
+                    self.drive(cx);
+                }
+            }
             // The peer asks whether the call still exists (RFC 3261 §12.2.2).
             Method::Options => {
                 let contact = self.side.contact(self.peer.flow());

@@ -5,24 +5,31 @@ use tandem_rtp_io::Media;
 use tandem_sip_proto::{ALLOW, Message, Method, Reply};
 
 use super::sender::Sender;
-use crate::call::{CallContext, LiveCall, Side, SipSession};
+use crate::call::{CallContext, Side, SipSession};
 use crate::services::Services;
 use crate::sip::SUPPORTED;
 use crate::sip::offer::{accept_offer, reason_of};
 use crate::sip::request::{IncomingRequest, Refused};
 
 /// Handles a re-INVITE or UPDATE with a new offer (RFC 3264 §8): hold, resume, another address or codec. A re-INVITE
-/// without an offer gets ours.
-pub(super) fn handle(call: &mut LiveCall, request: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
-    let is_early = !call.is_answered() && request.message.method() == Method::Update;
+/// without an offer gets ours. Returns whether the request was accepted.
+pub(super) fn handle(
+    call: &mut SipSession<'_>,
+    request: IncomingRequest<'_>,
+    cx: &mut CallContext<'_>,
+) -> bool {
+    let is_early = !call.is_answered && request.message.method() == Method::Update;
     let outcome = if is_early {
-        accept_early_update(&mut call.sip(), request.message, cx.services)
+        accept_early_update(call, request.message, cx.services)
     } else {
-        accept(&mut call.sip(), request, cx)
+        accept(call, request, cx)
     };
     let accepted = match outcome {
         Ok(accepted) => accepted,
-        Err(refused) => return request.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
+        Err(refused) => {
+            request.refuse_in_call(call.id, &refused, cx.endpoint, cx.now);
+            return false;
+        }
     };
     let mut reply = Reply::new(200)
         .header("Contact", &accepted.contact)
@@ -35,7 +42,7 @@ pub(super) fn handle(call: &mut LiveCall, request: IncomingRequest<'_>, cx: &mut
         reply = reply.body("application/sdp", description.as_bytes());
     }
     cx.endpoint.respond(request.tx, &reply, cx.now);
-    call.drive(cx);
+    true
 }
 
 /// The contents of our 200.

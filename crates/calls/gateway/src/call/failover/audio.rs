@@ -16,7 +16,7 @@ use tandem_wire::internal as wire;
 
 use super::ReinviteOutcome;
 use crate::call::media::CallMedia;
-use crate::call::{CallContext, LiveCall, SipSession};
+use crate::call::{CallContext, SipSession};
 use crate::saved_call::SavedParts;
 use crate::services::Services;
 
@@ -168,6 +168,11 @@ impl PeerMedia {
             .min()
     }
 
+    /// Returns whether the copy of the call is now out of date.
+    pub(super) fn handle_timeout(&mut self, now: Instant) -> bool {
+        self.history.handle_timeout(now)
+    }
+
     /// Reports a move whose call leaves this process before the check is over.
     pub(super) fn end(&mut self, call: &CallId, services: &Services) {
         if let Some(check) = &mut self.check
@@ -238,34 +243,31 @@ impl MoveCheck {
     }
 }
 
-/// Takes the next step of the check, if the call has one.
-pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    if call.failover.peer_media.history.handle_timeout(cx.now) {
-        call.save_soon(cx.failover, cx.services, cx.now);
-    }
+/// Takes the next step of the check, if the call has one. Returns the input that ends a call whose audio has not moved.
+pub(super) fn advance(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Option<Input> {
     let PeerMedia { history, check, .. } = &mut call.failover.peer_media;
-    let Some(check) = check.as_mut().filter(|_| call.closing.is_none()) else {
-        return;
-    };
+    let check = check.as_mut()?;
     if check.must_offer && !call.requests.is_inviting() {
         check.must_offer = false;
-        return send_offer(&mut call.sip(), cx);
+        send_offer(call, cx);
+        return None;
     }
     let copies = cx.services.replication.copies();
     let observe = || Observation {
         is_flowing: history.is_flowing(),
         is_on_hold: !call.media.is_two_way(),
-        may_former_primary_send: copies.may_former_primary_send(&call.id),
-        may_be_replaced: copies.ownership(&call.id) != Ownership::Certain,
+        may_former_primary_send: copies.may_former_primary_send(call.id),
+        may_be_replaced: copies.ownership(call.id) != Ownership::Certain,
     };
-    match check.audio.poll_step(observe, cx.now) {
-        None => {}
-        Some(AudioStep::Offer) => send_offer(&mut call.sip(), cx),
-        Some(AudioStep::Report) => {
-            check.report(&call.id, cx.services);
-            if check.audio.verdict() == MovedAudio::Missing {
-                call.handle_input(Input::HangupRequested(ReasonCode::AudioNotMoved), cx.now);
-            }
+    match check.audio.poll_step(observe, cx.now)? {
+        AudioStep::Offer => {
+            send_offer(call, cx);
+            None
+        }
+        AudioStep::Report => {
+            check.report(call.id, cx.services);
+            let is_missing = check.audio.verdict() == MovedAudio::Missing;
+            is_missing.then_some(Input::HangupRequested(ReasonCode::AudioNotMoved))
         }
     }
 }

@@ -99,25 +99,27 @@ pub(super) fn tighten_check(
 }
 
 /// Handles a request of the peer, before it takes effect. No re-INVITE follows, because it could cross the
-/// peer's own.
+/// peer's own. Returns whether [`LiveCall::drive`] must follow.
 pub(in crate::call) fn handle_request(
-    call: &mut LiveCall,
+    call: &mut SipSession<'_>,
     method: Method<'_>,
-    cx: &mut CallContext<'_>,
-) {
+    cx: &CallContext<'_>,
+) -> bool {
     if call.failover.address_check().is_some() && method != Method::Bye {
-        pass(&mut call.sip(), cx.services, cx.now);
-        in_place::keep_former_stream(&mut call.sip(), cx.services, cx.now);
+        pass(call, cx.services, cx.now);
+        in_place::keep_former_stream(call, cx.services, cx.now);
         call.failover.in_place = None;
-        call.drive(cx);
-    } else if method == Method::Invite
+        return true;
+    }
+    if method == Method::Invite
         && !call.failover.is_resuming()
-        && is_floating(&call.media, cx.config)
+        && is_floating(call.media, cx.config)
         && call.failover.in_place.take().is_some()
     {
         // The peer may be ignoring our re-INVITE, which must not cause a 491.
-        resume::abandon_invite(&mut call.requests, &mut call.media);
+        resume::abandon_invite(call.requests, call.media);
     }
+    false
 }
 
 /// Stops the audio of a call while its address is not on this host: over IPv6, the kernel would still send from it. An

@@ -421,20 +421,32 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         in_place::keep_former_stream(&mut call.sip(), cx.services, cx.now);
     }
     resume::advance(call, cx);
-    audio::advance(call, cx);
+    if call.failover.peer_media.handle_timeout(cx.now) {
+        call.save_soon(cx.failover, cx.services, cx.now);
+    }
+    if call.closing.is_none()
+        && let Some(input) = audio::advance(&mut call.sip(), cx)
+    {
+        call.handle_input(input, cx.now);
+    }
 }
 
-/// Handles a new source of the peer's audio, which completes the take-over of a call at its former port.
-pub(super) fn handle_source(call: &mut LiveCall, source: SocketAddr, cx: &mut CallContext<'_>) {
+/// Handles a new source of the peer's audio, which completes the take-over of a call at its former port. Returns
+/// whether [`LiveCall::drive`] must follow.
+pub(super) fn handle_source(
+    call: &mut SipSession<'_>,
+    source: SocketAddr,
+    cx: &mut CallContext<'_>,
+) -> bool {
     if !call.failover.is_in_place() {
-        return;
+        return false;
     }
     if call.failover.address_check().is_some() {
-        floating::handle_audio(&mut call.sip(), source, cx);
+        floating::handle_audio(call, source, cx);
     } else {
-        in_place::keep_former_stream(&mut call.sip(), cx.services, cx.now);
+        in_place::keep_former_stream(call, cx.services, cx.now);
     }
-    call.drive(cx);
+    true
 }
 
 /// Notes that RTP of the peer has begun to arrive, or has stopped.

@@ -20,7 +20,7 @@ use tandem_model::{CallId, DispatchRule, HttpMethod, Pin, ReasonCode, RoutingPol
 
 use self::ask::ask;
 use self::failure::Failure;
-use crate::call::{CallContext, Inbound, LiveCall, Side, SipSession};
+use crate::call::{CallContext, Inbound, Side, SipSession};
 use crate::callbacks::PendingCallback;
 use crate::command::RouteResponse;
 use crate::record;
@@ -138,21 +138,18 @@ pub(in crate::call) fn begin(call: &mut SipSession<'_>, cx: &mut CallContext<'_>
     }
 }
 
-/// Continues a call with the outcome of its request.
-pub(crate) fn handle_response(
-    call: &mut LiveCall,
+/// Takes the outcome of the request, and returns the next step. `None` if the call no longer waits for it.
+pub(in crate::call) fn handle_response(
+    call: &mut SipSession<'_>,
     response: RouteResponse,
-    cx: &mut CallContext<'_>,
-) {
+    services: &Services,
+    now: Instant,
+) -> Option<Input> {
     let project = call.id.project();
-    let Some(inbound) = call.side.inbound().filter(|_| call.closing.is_none()) else {
-        return;
-    };
-    let Some(Asking { step, since, .. }) = inbound.routing.take_request() else {
-        return;
-    };
-    let duration = cx.now - since;
-    let catalog = cx.services.plane.catalog_of(project);
+    let inbound = call.side.inbound()?;
+    let Asking { step, since, .. } = inbound.routing.take_request()?;
+    let duration = now - since;
+    let catalog = services.plane.catalog_of(project);
     // The step gets no document, because the answer may have a PIN. The record has a summary without secrets.
     let followed = step.finish(|step| {
         step.status = response.0.as_ref().ok().map(|reply| reply.status.as_u16());
@@ -160,17 +157,16 @@ pub(crate) fn handle_response(
     });
     let answer = match followed {
         Ok((answer, body)) => {
-            report::answered(&call.id, &answer, duration, cx.services);
+            report::answered(call.id, &answer, duration, services);
             call.info.route_answer = body;
             Some(answer)
         }
         Err(failure) => {
-            report::failed(&call.id, &failure, duration, cx.services);
+            report::failed(call.id, &failure, duration, services);
             None
         }
     };
-    let input = decide(inbound, &call.id, answer, cx.services);
-    call.feed(input, cx);
+    Some(decide(inbound, call.id, answer, services))
 }
 
 /// Changes the rule by the response, and returns the answer with its bytes. A failure leaves the rule as it is.

@@ -1,15 +1,21 @@
 //! Passes the events of a room to the call of a participant.
 
+use std::time::Instant;
+
+use tandem_audio::Sound;
 use tandem_call::Input;
 use tandem_model::{OtherParty, ReasonCode, Residency};
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
+use super::announcement::Announcement;
 use super::rpc::PhoneMethod;
 use super::{RoomParticipant, relayed_audio, rpc};
+use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::call::script::{conference, dial};
 use crate::call::{CallContext, LiveCall, SipSession, recording};
 use crate::forwarders::sink;
+use crate::services::Services;
 
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
     call.participant.become_local();
@@ -19,7 +25,19 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::BridgeEnded => return dial::handle_bridge_end(call, cx),
         RoomEvent::OtherParty(state) => return follow_other_party(call, state, cx),
         RoomEvent::Speech(event) => return call.handle_speech(event, cx),
-        RoomEvent::Recorded => return announce_recording(call, cx),
+        RoomEvent::Recorded => {
+            if let Some(sound) = &cx.config.recording_announcement {
+                announce_recording(
+                    &mut call.announcement,
+                    &call.media,
+                    sound,
+                    cx.services,
+                    cx.now,
+                );
+                call.drive(cx);
+            }
+            return;
+        }
         RoomEvent::Fault(reason) => return call.agent.handle_fault(reason, &call.id, cx.services),
         RoomEvent::Entered { heard } => {
             call.entered(None);
@@ -100,21 +118,27 @@ pub(crate) fn agent_joined(call: &mut LiveCall, name: &str, cx: &CallContext<'_>
 
 /// Narrows the regions that a call's data may be in to those that its room allows too. The call's SIPREC session has
 /// the audio of the other participants, and its failover copies have the state of the room.
-pub(crate) fn room_bound(call: &mut LiveCall, of_room: &Residency, cx: &mut CallContext<'_>) {
+///
+/// Returns whether the regions have changed.
+pub(in crate::call) fn room_bound(
+    call: &mut SipSession<'_>,
+    of_room: &Residency,
+    cx: &mut CallContext<'_>,
+) -> bool {
     let common = call.info.residency.intersection(of_room);
     let Some(common) = common.filter(|common| *common != call.info.residency) else {
-        return;
+        return false;
     };
     tracing::debug!(call = %call.id, regions = %common, "a call is bound to the regions of its room");
-    cx.services.plane.calls().update(&call.id, |record| {
+    cx.services.plane.calls().update(call.id, |record| {
         record.details.residency = common.clone();
     });
     call.info.residency = common;
     call.failover.note_residency();
     if recording::is_outside(call.profile(), cx.node()) {
-        cx.siprec.withhold(&call.id, cx.endpoint, cx.now);
+        cx.siprec.withhold(call.id, cx.endpoint, cx.now);
     }
-    call.save_soon(cx.failover, cx.services, cx.now);
+    true
 }
 
 /// Enters the call's room again, on the node that it has moved to.
@@ -141,17 +165,6 @@ pub(in crate::call) fn follow_room(
     }
 }
 
-/// Plays the recording announcement. The gateway does so, because its music for a waiting caller would replace a sound
-/// from the room's node.
-fn announce_recording(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    if let Some(sound) = cx.config.recording_announcement.clone() {
-        call.announcement.began(&sound, cx.now);
-        call.media
-            .with_leg(cx.services, |media, leg| media.announce(leg, sound));
-        call.drive(cx);
-    }
-}
-
 fn reason_of(why: RemovalReason) -> ReasonCode {
     match why {
         RemovalReason::DuplicateIdentity => ReasonCode::DuplicateIdentity,
@@ -159,4 +172,17 @@ fn reason_of(why: RemovalReason) -> ReasonCode {
         RemovalReason::BridgeEnded => ReasonCode::OtherPartyHangup,
         RemovalReason::RoomDeleted => ReasonCode::RoomDeleted,
     }
+}
+
+/// Plays the recording announcement. The gateway does so, because its music for a waiting caller would replace a sound
+/// from the room's node.
+fn announce_recording(
+    announcement: &mut Announcement,
+    media: &CallMedia,
+    sound: &Sound,
+    services: &Services,
+    now: Instant,
+) {
+    announcement.began(sound, now);
+    media.with_leg(services, |media, leg| media.announce(leg, sound.clone()));
 }

@@ -40,10 +40,12 @@ use self::prompts::Prompter;
 use self::recordings::CallRecordings;
 use self::streams::CallStreams;
 use self::webhook::VoiceWebhook;
+use super::hold::CallHold;
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::{CallContext, LiveCall, Side};
+use crate::callbacks::Fields;
 use crate::command::ScriptEvent;
 use crate::saved_call::SavedScript;
 use crate::services::Services;
@@ -330,6 +332,7 @@ pub(super) struct ScriptRunner<'a> {
     script: &'a mut CallScript,
     call: CallProfile<'a>,
     media: &'a CallMedia,
+    hold: &'a CallHold,
     clock: AnchoredClock,
     /// Whether another process has answered the call.
     is_resumed: bool,
@@ -356,6 +359,7 @@ impl LiveCall {
             },
             script: &mut self.script,
             media: &self.media,
+            hold: &self.hold,
             clock: self.details.clock(),
             is_resumed: self.details.is_resumed(),
             node,
@@ -364,49 +368,64 @@ impl LiveCall {
     }
 }
 
-/// Whether the script of a call may run now: in its room, and for a callee after the answer.
+/// Whether the script may run now: in the call's room, and for a callee after the answer.
 pub(super) fn may_run(call: &LiveCall) -> bool {
     let is_reached = call.script.is_active || matches!(call.side, Side::Inbound(_));
     is_reached && call.closing.is_none() && call.participant.id().is_some()
 }
 
-/// The next action of a call's script.
-pub(super) fn poll_action(
-    call: &mut LiveCall,
-    node: LocalNode<'_>,
-    now: Instant,
-) -> Option<Action> {
-    if !may_run(call) {
-        return None;
+impl ScriptRunner<'_> {
+    /// The next action of a script that [`may_run`].
+    pub(super) fn poll_action(&mut self) -> Option<Action> {
+        let Self {
+            call, node, now, ..
+        } = *self;
+        if matches!(self.script.first, FirstDocument::Unread) {
+            self.script.first = FirstDocument::read(call, call.slot, node);
+        }
+        if !self.script.first.is_taken() {
+            self.script.begin(call);
+        }
+        let of_change = self.script.running.as_ref()?.owner.as_ref();
+        let key = of_change.map_or(call.api_key(), |owner| &owner.key);
+        // Every action passes here, so none runs with rights that its key has lost.
+        let is_revoked = node.services.callbacks.keys().has_ended(key);
+        let running = self.script.running();
+        if is_revoked {
+            running.script.handle_revocation();
+        }
+        let direction = self.media.stream().map(|stream| stream.direction);
+        running.script.handle_hold(self.hold.is_held(direction));
+        running.recordings.bind_to(&call.info.residency);
+        running.recordings.update(&mut running.script, now);
+        while let Some(event) = running.listening.poll_event() {
+            running.script.handle_listening(event, now);
+        }
+        let action = running.script.poll_action(now);
+        // The `action` of a verb is asked in the same run of actions that ends its recording.
+        if action.is_none() && !running.has_call_ended {
+            running.recordings.take_result();
+        }
+        action
     }
-    if matches!(call.script.first, FirstDocument::Unread) {
-        call.script.first = FirstDocument::read(call.profile(), call.slot, node);
+
+    /// Closes the streams and recordings of an ended call. If `is_reported_here`, it also sends the script's last
+    /// requests, and returns the fields of the call's recording.
+    pub(super) fn end(&mut self, is_reported_here: bool) -> Option<Fields> {
+        if let Some(running) = &self.script.running {
+            running
+                .streams
+                .judge_messages(self.call.id, self.node.services);
+        }
+        let recording = (self.script.stop() && is_reported_here).then(|| {
+            for action in std::mem::take(&mut self.script.running().last_reports) {
+                self.carry_out(action);
+            }
+            self.script.running().recordings.take_result_of_call()
+        });
+        self.script.running = None;
+        recording
     }
-    if !call.script.first.is_taken() {
-        let runner = call.script_runner(node, now);
-        runner.script.begin(runner.call);
-    }
-    let of_change = call.script.running.as_ref()?.owner.as_ref();
-    let key = of_change.map_or(call.profile().api_key(), |owner| &owner.key);
-    // Every action passes here, so none runs with rights that its key has lost.
-    let is_revoked = node.services.callbacks.keys().has_ended(key);
-    let running = call.script.running();
-    if is_revoked {
-        running.script.handle_revocation();
-    }
-    let direction = call.media.stream().map(|stream| stream.direction);
-    running.script.handle_hold(call.hold.is_held(direction));
-    running.recordings.bind_to(&call.info.residency);
-    running.recordings.update(&mut running.script, now);
-    while let Some(event) = running.listening.poll_event() {
-        running.script.handle_listening(event, now);
-    }
-    let action = running.script.poll_action(now);
-    // The `action` of a verb is asked in the same run of actions that ends its recording.
-    if action.is_none() && !running.has_call_ended {
-        running.recordings.take_result();
-    }
-    action
 }
 
 /// Passes the result of a task, or an event of a stream, to the script.
@@ -547,21 +566,4 @@ fn narrow(owner: &mut CallOwner, call: CallProfile<'_>) {
     if of_call != AllowedDestinations::default() {
         owner.narrowed = of_call;
     }
-}
-
-/// Sends the last requests of an ended call, and closes its streams and recordings.
-pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &CallContext<'_>) {
-    if let Some(running) = &call.script.running {
-        running.streams.judge_messages(&call.id, cx.services);
-    }
-    let is_stopped = call.script.stop();
-    // A call that goes on at another gateway has not ended for its application.
-    if is_stopped && reason != ReasonCode::TakenOver && !call.failover.is_reported_elsewhere() {
-        for action in std::mem::take(&mut call.script.running().last_reports) {
-            call.script_runner(cx.node(), cx.now).carry_out(action);
-        }
-        let recording = call.script.running().recordings.take_result_of_call();
-        call.status_callbacks.set_recording(recording);
-    }
-    call.script.running = None;
 }
