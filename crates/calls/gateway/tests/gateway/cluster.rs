@@ -7,35 +7,25 @@ use std::time::{Duration, Instant};
 
 use tandem_catalog::{Actor, Command};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
-use tandem_failover_io::Replication;
-use tandem_gateway::{
-    AnswerPolicy, Callbacks, DestinationGuard, Gateway, GatewayCommand, GatewayConfig,
-    MediaEventForwarder, Services,
-};
-use tandem_http_client::Networks;
-use tandem_membership::nodes::Nodes;
+use tandem_gateway::{AnswerPolicy, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder};
 use tandem_model::{
     DispatchRuleSpec, MediaEncryption, RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
-use tandem_outbound::{Outbound, Ringer};
 use tandem_peers::Peers;
-use tandem_registrar_io::phones::PhoneRegistry;
-use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_rooms::{Cluster, RoomDefaults, RoomNode, RoomNodeState, Rooms};
 use tandem_rtp_io::{
     MediaConfig, MediaOwner, PortRange, Relay, RelayConfig, RelayOwner, start as start_media,
 };
 use tandem_rtp_proto::Codec;
-use tandem_signing::SigningKeys;
 use tandem_sip_io::{Listener, SipIo};
-use tandem_sip_proto::{RefusedNetworks, Transport};
-use tandem_streams::{StreamLimits, Streams};
+use tandem_sip_proto::Transport;
 use tandem_tasks::TaskGroup;
 use tandem_test_kit::{Phone, TIMEOUT, media_ports, talk, talk_until};
-use tandem_usage::Usage;
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::Server;
+
+use crate::services;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const ANY: SocketAddr = SocketAddr::new(HOST, 0);
@@ -80,61 +70,7 @@ impl Node {
             tokio::spawn(async move { reporting.keep_reporting().await });
             (cluster, address)
         });
-        let http = || {
-            let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
-            http.expect("the public authorities")
-        };
-        let streams = Streams::new(
-            StreamLimits::default(),
-            http(),
-            SigningKeys::default(),
-            cluster.clone(),
-            media.clone(),
-            tasks,
-        );
-        let callbacks = Callbacks::start(http(), SigningKeys::default(), tasks);
-        let nodes = Nodes::start(plane.clone(), tasks);
-        let usage = runtime.block_on(Usage::start(Arc::clone(&nodes), dir, tasks));
-        let phones = runtime.block_on(PhoneRegistry::start(Arc::clone(&nodes), dir, tasks));
-        let outbound = runtime.block_on(Outbound::start(
-            Arc::clone(&nodes),
-            &usage,
-            dir,
-            Arc::new(()),
-            tasks,
-        ));
-        let services = Services {
-            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
-            prompts: tandem_prompts::Prompts::new(
-                callbacks.http().clone(),
-                tandem_prompts::Voices::default(),
-                1,
-                tasks,
-            ),
-            transcriber: tandem_transcriber::Transcriber::default(),
-            recordings: None,
-            callbacks,
-            streams,
-            capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
-            plane: plane.clone(),
-            sip_relay: Arc::new(SipRelay::new(Arc::clone(&nodes), tasks)),
-            ringer: Arc::new(Ringer::new(
-                Arc::clone(&outbound),
-                Arc::clone(&phones),
-                tasks,
-            )),
-            replication: Arc::new(Replication::new(
-                Arc::clone(&nodes),
-                Arc::clone(outbound.gateway()),
-            )),
-            nodes,
-            usage,
-            phones,
-            outbound,
-            rooms,
-            media,
-            refused: RefusedNetworks::default(),
-        };
+        let services = services::start(plane, &rooms, &cluster, &media, dir, &runtime, tasks);
         let config = GatewayConfig {
             answer: AnswerPolicy::AtOnce,
             ..GatewayConfig::default()

@@ -10,32 +10,26 @@ use tandem_call_log::{CallFilter, CallRecord};
 use tandem_catalog::{Actor, Command, Envelope};
 use tandem_control_plane::{Config, ControlPlane, ControlPlaneOwner, Vault};
 use tandem_failover_io::MovableCalls as _;
-use tandem_failover_io::Replication;
 use tandem_gateway::{
-    AnswerPolicy, Callbacks, DestinationGuard, EdgeConfig, Gateway, GatewayCommand, GatewayConfig,
-    MediaEventForwarder, Mover, Originator, Services,
+    AnswerPolicy, EdgeConfig, Gateway, GatewayCommand, GatewayConfig, MediaEventForwarder, Mover,
+    Originator,
 };
-use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
     AllowedAddress, Auth, CallId, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, Pin,
     RoomName, RoomOptions, RuleAttributes, RuleKind, RuleScope,
 };
-use tandem_outbound::{Outbound, Ringer};
-use tandem_registrar_io::phones::PhoneRegistry;
-use tandem_registrar_io::sip_relay::SipRelay;
 use tandem_rooms::{Cluster, ParticipantInfo, RoomDefaults, Rooms};
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, start as start_media};
-use tandem_signing::SigningKeys;
 use tandem_sip_io::{
     CommandSender, Listener, Resolver, ResolverConfig, ResolverOwner, SipIo, TransactionUser,
 };
 use tandem_sip_proto::digest::{DigestClient, Login};
-use tandem_sip_proto::{Endpoint, Event, HeaderName, Message, Method, RefusedNetworks, Transport};
-use tandem_streams::{StreamLimits, Streams};
+use tandem_sip_proto::{Endpoint, Event, HeaderName, Message, Method, Transport};
 use tandem_tasks::TaskGroup;
 use tandem_test_kit::{SipSocket, media_ports, until};
-use tandem_usage::Usage;
+
+use crate::services;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const ANY: SocketAddr = SocketAddr::new(HOST, 0);
@@ -141,16 +135,24 @@ impl Bench {
         let opened = runtime.block_on(ControlPlane::open(config, Vault::from_key([7; 32])));
         let (plane, owner) = opened.expect("opens");
         let tasks = TaskGroup::on(runtime.handle().clone());
-        let nodes = Nodes::start(plane.clone(), &tasks);
-        let usage = runtime.block_on(Usage::start(Arc::clone(&nodes), dir.path(), &tasks));
-        let phones = runtime.block_on(PhoneRegistry::start(Arc::clone(&nodes), dir.path(), &tasks));
-        let outbound = runtime.block_on(Outbound::start(
-            Arc::clone(&nodes),
-            &usage,
+
+        let config = MediaConfig {
+            ports: PortRange(media_ports(40)),
+            ..MediaConfig::default()
+        };
+        let post = Arc::new(MediaEventForwarder::default());
+        let (media, media_owner) = start_media(config, post.clone()).expect("the engine starts");
+        let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
+        let cluster = Cluster::alone(rooms.clone());
+        let services = services::start(
+            &plane,
+            &rooms,
+            &cluster,
+            &media,
             dir.path(),
-            Arc::new(()),
+            &runtime,
             &tasks,
-        ));
+        );
 
         let pin = pin.map(|pin| plane.vault().seal_pin(&Pin::new(pin).expect("a PIN")));
         let rule = DispatchRuleSpec { pin, ..rule };
@@ -159,58 +161,6 @@ impl Bench {
             Command::CreateDispatchRule(Box::new(rule)),
         ));
         made.expect("recorded");
-        let config = MediaConfig {
-            ports: PortRange(media_ports(40)),
-            ..MediaConfig::default()
-        };
-        let post = Arc::new(MediaEventForwarder::default());
-        let (media, media_owner) = start_media(config, post.clone()).expect("the engine starts");
-        let rooms = Rooms::new(Arc::new(media.clone()), RoomDefaults::default());
-        let http = || {
-            let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
-            http.expect("the public authorities")
-        };
-        let streams = Streams::new(
-            StreamLimits::default(),
-            http(),
-            SigningKeys::default(),
-            Cluster::alone(rooms.clone()),
-            media.clone(),
-            &tasks,
-        );
-        let callbacks = Callbacks::start(http(), SigningKeys::default(), &tasks);
-        let services = Services {
-            guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
-            prompts: tandem_prompts::Prompts::new(
-                callbacks.http().clone(),
-                tandem_prompts::Voices::default(),
-                1,
-                &tasks,
-            ),
-            transcriber: tandem_transcriber::Transcriber::default(),
-            recordings: None,
-            callbacks,
-            streams,
-            plane: plane.clone(),
-            sip_relay: Arc::new(SipRelay::new(Arc::clone(&nodes), &tasks)),
-            ringer: Arc::new(Ringer::new(
-                Arc::clone(&outbound),
-                Arc::clone(&phones),
-                &tasks,
-            )),
-            replication: Arc::new(Replication::new(
-                Arc::clone(&nodes),
-                Arc::clone(outbound.gateway()),
-            )),
-            nodes: Arc::clone(&nodes),
-            usage,
-            phones,
-            outbound,
-            rooms: rooms.clone(),
-            media: media.clone(),
-            capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
-            refused: RefusedNetworks::default(),
-        };
         let config = GatewayConfig {
             answer,
             edge: EdgeConfig {
@@ -234,7 +184,6 @@ impl Bench {
         post.deliver_to(&sip.command_sender());
         let resolver = Resolver::start(ResolverConfig::default(), sip.locals());
         let (resolver, resolver_owner) = resolver.expect("a thread");
-        let cluster = Cluster::alone(rooms.clone());
         let originator =
             Originator::new(&services, sip.command_sender(), cluster, resolver.clone());
         post_and_wait(&sip.command_sender(), GatewayCommand::Resolver(resolver));
@@ -244,7 +193,7 @@ impl Bench {
             plane,
             rooms,
             media,
-            nodes,
+            nodes: services.nodes,
             originator,
             clock_offset,
             owners: Owners {
