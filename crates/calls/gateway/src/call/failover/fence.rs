@@ -19,7 +19,7 @@ use tandem_telemetry::instruments;
 
 use super::{CallFailover, seat};
 use crate::call::media::probe;
-use crate::call::room::{RoomParticipant, events};
+use crate::call::room::events;
 use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::command::orders::RoomBridge;
 use crate::pending_byes::MAX_SKIPPED_REQUESTS;
@@ -61,12 +61,7 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         send_probe(&mut call.sip(), cx.endpoint, cx.now);
         // The target of a transfer takes the call's place.
         if !call.referral.is_pending() {
-            step_out_of_bridge(
-                &call.id,
-                &mut call.participant,
-                &mut call.failover,
-                cx.services,
-            );
+            step_out_of_bridge(&mut call.sip(), cx.services);
         }
     }
 }
@@ -74,18 +69,13 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 /// Takes a call whose peer sends no audio out of its room, so that the call that it is bridged with waits no longer for
 /// it than for a lost call. The bridge, which makes the two end together, stays: this call may go on at another
 /// gateway.
-fn step_out_of_bridge(
-    call: &CallId,
-    participant: &mut RoomParticipant,
-    failover: &mut CallFailover,
-    services: &Services,
-) {
-    let record = services.plane.calls().get(call);
+fn step_out_of_bridge(call: &mut SipSession<'_>, services: &Services) {
+    let record = services.plane.calls().get(call.id);
     let room = record.and_then(|record| record.room);
-    let attributes = participant.attributes(services);
-    if let Some(bridge) = room.and_then(|room| RoomBridge::of(&room, &attributes, call)) {
-        failover.bridge = Some(Box::new(bridge));
-        participant.step_out(services);
+    let attributes = call.participant.attributes(services);
+    if let Some(bridge) = room.and_then(|room| RoomBridge::of(&room, &attributes, call.id)) {
+        call.failover.bridge = Some(Box::new(bridge));
+        call.participant.step_out(services);
     }
 }
 

@@ -392,7 +392,7 @@ impl CallFailover {
 impl LiveCall {
     /// Handles the entry of another participant with the call's identity.
     pub(super) fn handle_displacement(&mut self, cx: &mut CallContext<'_>) {
-        if !seat::dispute(&mut self.failover, &self.id, self.slot, cx) {
+        if !seat::dispute(&mut self.sip(), cx) {
             self.end(ReasonCode::DuplicateIdentity, cx);
         }
     }
@@ -456,13 +456,7 @@ pub(super) fn handle_media(call: &mut LiveCall, is_flowing: bool, cx: &mut CallC
         cx.services.replication.copies().note_audio(&call.id);
     }
     if is_expected && !is_flowing {
-        path::report_stall(
-            &call.id,
-            &call.failover.peer_media,
-            &call.media,
-            cx.node(),
-            cx.now,
-        );
+        path::report_stall(&call.sip(), cx.node(), cx.now);
     }
     let peer_media = &mut call.failover.peer_media;
     let due_at = peer_media.poll_timeout();

@@ -5,27 +5,21 @@ use std::time::Instant;
 use tandem_failover_io::{Ownership, Reception};
 use tandem_model::CallId;
 
-use super::audio::PeerMedia;
 use super::{CallFailover, is_floating};
+use crate::call::SipSession;
 use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::services::Services;
 
 /// Reports that the audio of a call has stopped, if that is a surprise. The call's history must not have the stop yet.
-pub(super) fn report_stall(
-    call: &CallId,
-    audio: &PeerMedia,
-    media: &CallMedia,
-    node: LocalNode<'_>,
-    now: Instant,
-) {
+pub(super) fn report_stall(call: &SipSession<'_>, node: LocalNode<'_>, now: Instant) {
     // The audio at a floating address stops whenever that moves, and the loopback has no path to lose.
-    if audio.is_reliable(now)
-        && !is_floating(media, node.config)
-        && !media.local().ip().is_loopback()
+    if call.failover.peer_media.is_reliable(now)
+        && !is_floating(call.media, node.config)
+        && !call.media.local().ip().is_loopback()
     {
-        tracing::debug!(%call, "the steady audio of a call has stopped");
-        node.services.replication.handle_stall(call);
+        tracing::debug!(call = %call.id, "the steady audio of a call has stopped");
+        node.services.replication.handle_stall(call.id);
     }
 }
 

@@ -8,13 +8,12 @@ use std::time::{Duration, Instant};
 
 use tandem_call::Input;
 use tandem_failover_io::Ownership;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::ReasonCode;
 use tandem_rooms::ECHO_ROOM;
 
-use super::{CallFailover, is_floating};
+use super::is_floating;
 use crate::call::{CallContext, LiveCall, SipSession};
 use crate::saved_call::from_wire;
-use crate::slot::Slot;
 
 /// How long the former primary stays in the room, unless the new one displaces it earlier.
 const ENTRY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -38,22 +37,18 @@ pub(super) enum Seat {
 
 /// Suspends a displaced call whose rival may be its own former primary, until the other nodes have been asked. Returns
 /// `false` if the call has lost its seat, and must end.
-pub(super) fn dispute(
-    failover: &mut CallFailover,
-    call: &CallId,
-    slot: Slot,
-    cx: &mut CallContext<'_>,
-) -> bool {
+pub(super) fn dispute(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> bool {
     // The rival may also be this call at a node that has taken it over, so even its end must wait for the others.
-    failover.suspend(call, slot, cx.failover, cx.services);
-    if let Seat::Inherited(since) = failover.seat
+    call.failover
+        .suspend(call.id, call.slot, cx.failover, cx.services);
+    if let Seat::Inherited(since) = call.failover.seat
         && cx.now < since + RIVALRY_TIME
-        && failover.is_suspended()
+        && call.failover.is_suspended()
     {
-        failover.seat = Seat::Disputed(since);
+        call.failover.seat = Seat::Disputed(since);
         return true;
     }
-    failover.seat = Seat::Lost;
+    call.failover.seat = Seat::Lost;
     false
 }
 

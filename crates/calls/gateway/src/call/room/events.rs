@@ -1,21 +1,15 @@
 //! Passes the events of a room to the call of a participant.
 
-use std::time::Instant;
-
-use tandem_audio::Sound;
 use tandem_call::Input;
 use tandem_model::{OtherParty, ReasonCode, Residency};
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
 
-use super::announcement::Announcement;
 use super::rpc::PhoneMethod;
 use super::{RoomParticipant, relayed_audio, rpc};
-use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::call::script::{conference, dial};
 use crate::call::{CallContext, LiveCall, SipSession, recording};
 use crate::forwarders::sink;
-use crate::services::Services;
 
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
     call.participant.become_local();
@@ -26,14 +20,11 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::OtherParty(state) => return follow_other_party(call, state, cx),
         RoomEvent::Speech(event) => return call.handle_speech(event, cx),
         RoomEvent::Recorded => {
-            if let Some(sound) = &cx.config.recording_announcement {
-                announce_recording(
-                    &mut call.announcement,
-                    &call.media,
-                    sound,
-                    cx.services,
-                    cx.now,
-                );
+            // The gateway plays it, because its music for a waiting caller would replace a sound from the room's node.
+            if let Some(sound) = cx.config.recording_announcement.clone() {
+                call.announcement.began(&sound, cx.now);
+                call.media
+                    .with_leg(cx.services, |media, leg| media.announce(leg, sound));
                 call.drive(cx);
             }
             return;
@@ -172,17 +163,4 @@ fn reason_of(why: RemovalReason) -> ReasonCode {
         RemovalReason::BridgeEnded => ReasonCode::OtherPartyHangup,
         RemovalReason::RoomDeleted => ReasonCode::RoomDeleted,
     }
-}
-
-/// Plays the recording announcement. The gateway does so, because its music for a waiting caller would replace a sound
-/// from the room's node.
-fn announce_recording(
-    announcement: &mut Announcement,
-    media: &CallMedia,
-    sound: &Sound,
-    services: &Services,
-    now: Instant,
-) {
-    announcement.began(sound, now);
-    media.with_leg(services, |media, leg| media.announce(leg, sound.clone()));
 }

@@ -48,7 +48,7 @@ impl ScriptRunner<'_> {
                 self.script
                     .running()
                     .prompter
-                    .prepare(prompt, listener, self.node.services);
+                    .prepare(prompt, listener, self.services);
             }
             Action::Play {
                 prompt,
@@ -59,17 +59,17 @@ impl ScriptRunner<'_> {
                 .script
                 .running()
                 .prompter
-                .stop(self.media, self.node.services),
+                .stop(self.media, self.services),
             Action::Listen(spec) => self.listen(*spec),
             Action::StopListening => self
                 .script
                 .running()
                 .listening
-                .stop(self.media, self.node.services),
+                .stop(self.media, self.services),
             Action::StartRecording(scope, spec) => self.start_recording(scope, *spec),
             Action::StopRecording(scope) => self.script.running().recordings.stop(scope),
             Action::ReportConference(report) => {
-                let application = self.script.application(self.call, self.node.services);
+                let application = self.script.application(self.call, self.services);
                 self.script
                     .running()
                     .conference
@@ -107,7 +107,7 @@ impl ScriptRunner<'_> {
         let fields = self.webhook_fields(trigger);
         let request = self
             .script
-            .application(self.call, self.node.services)
+            .application(self.call, self.services)
             .request(target, fields);
         let fallback = self.call.voice_policy().and_then(|policy| {
             Some(Target {
@@ -127,7 +127,7 @@ impl ScriptRunner<'_> {
     fn notify(&mut self, target: Target, trigger: &Trigger) {
         let fields = self.webhook_fields(trigger);
         self.script
-            .application(self.call, self.node.services)
+            .application(self.call, self.services)
             .notify(target, fields);
     }
 
@@ -135,7 +135,7 @@ impl ScriptRunner<'_> {
         let running = self.script.running();
         let has_ended = running.has_call_ended;
         let recording = running.recordings.take_result();
-        let of_call = fields::of_webhook(self.call, has_ended, self.node.services);
+        let of_call = fields::of_webhook(self.call, has_ended, self.services);
         [
             of_call,
             fields::of_trigger(trigger, self.clock.time_at(Instant::now()), self.now),
@@ -146,17 +146,10 @@ impl ScriptRunner<'_> {
 
     fn start_stream(&mut self, id: StreamId, stream: StreamSpec, is_continued: bool) {
         let key = self.script.owner(self.call).key;
-        let application = self.script.application(self.call, self.node.services);
+        let application = self.script.application(self.call, self.services);
         let leg = self.media.leg();
         let request = leg.and_then(|leg| {
-            streams::request(
-                self.call,
-                stream,
-                leg,
-                key,
-                is_continued,
-                self.node.services,
-            )
+            streams::request(self.call, stream, leg, key, is_continued, self.services)
         });
         let running = self.script.running();
         match request {
@@ -175,10 +168,9 @@ impl ScriptRunner<'_> {
     }
 
     fn open_conversation(&mut self, settings: Conversation) {
-        let meter = self.node.services.speech_meter(self.call.id);
+        let meter = self.services.speech_meter(self.call.id);
         // Without a recogniser the application would greet the caller, and then never hear a word.
         if let Err(error) = self
-            .node
             .services
             .transcriber
             .check(&self.call.residency(), &*meter)
@@ -192,7 +184,7 @@ impl ScriptRunner<'_> {
         }
         let of_call = ConversationCall {
             slot: self.call.slot,
-            application: self.script.application(self.call, self.node.services),
+            application: self.script.application(self.call, self.services),
             key: self.script.owner(self.call).key,
             owner: self.pool_owner(),
             budget: Arc::clone(
@@ -201,7 +193,7 @@ impl ScriptRunner<'_> {
                     .conversation_budget
                     .get_or_insert_default(),
             ),
-            fields: fields::of_webhook(self.call, false, self.node.services),
+            fields: fields::of_webhook(self.call, false, self.services),
         };
         let socket = ConversationSocket::open(settings, of_call, self.node);
         let running = self.script.running();
@@ -217,7 +209,7 @@ impl ScriptRunner<'_> {
             slot: self.call.slot,
             owner: self.pool_owner(),
             residency: self.call.info.residency.clone(),
-            timeline: self.script.timeline(self.call, self.node.services),
+            timeline: self.script.timeline(self.call, self.services),
         }
     }
 
@@ -226,7 +218,7 @@ impl ScriptRunner<'_> {
         let prompter = &mut self.script.running().prompter;
         prompter.play(prompt, is_repeat, listener.clone(), self.media, self.node);
         if let Some(next) = next {
-            prompter.prepare(next, listener, self.node.services);
+            prompter.prepare(next, listener, self.services);
         }
     }
 
@@ -243,10 +235,10 @@ impl ScriptRunner<'_> {
     fn listen(&mut self, spec: ListenSpec) {
         let recognition = Recognition {
             spec,
-            meter: self.node.services.speech_meter(self.call.id),
+            meter: self.services.speech_meter(self.call.id),
             slot: self.call.slot,
             owner: self.pool_owner(),
-            timeline: self.script.timeline(self.call, self.node.services),
+            timeline: self.script.timeline(self.call, self.services),
         };
         self.script.running().listening.start(
             recognition,
@@ -271,13 +263,13 @@ impl ScriptRunner<'_> {
                 .handle_recording_end(scope, self.now);
         } else if let Some(sound) = announcement {
             self.media
-                .with_leg(self.node.services, |media, leg| media.announce(leg, sound));
+                .with_leg(self.services, |media, leg| media.announce(leg, sound));
         }
     }
 
     fn try_recording(&mut self, scope: RecordingScope, spec: RecordingSpec) -> Option<()> {
         let call = self.call;
-        let services = self.node.services;
+        let services = self.services;
         let codec_rate = self.media.stream().map(|stream| stream.codec.sample_rate());
         let owner = self.pool_owner();
         let is_resumed = self.is_resumed;
@@ -296,7 +288,7 @@ impl ScriptRunner<'_> {
 
     fn note(&self, reason: ReasonCode) {
         instruments::script_fault(reason.code());
-        self.node.services.notice(self.call.id, reason);
+        self.services.notice(self.call.id, reason);
     }
 
     fn note_skipped(&self, part: &Skipped) {
@@ -304,24 +296,18 @@ impl ScriptRunner<'_> {
             line: part.line(),
             ..verb_step(StepKind::Skipped, &part.to_string(), part.cause())
         };
-        let timeline = self.script.timeline(self.call, self.node.services);
+        let timeline = self.script.timeline(self.call, self.services);
         let name = timeline.redacted(step.clone()).element;
         tracing::debug!(call = %self.call.id, %name, "a part of the TwiML is skipped");
         timeline.add(step);
-        self.node
-            .services
-            .plane
-            .calls()
-            .update(self.call.id, |record| {
-                record.details.application.add_skipped(name)
-            });
+        self.services.plane.calls().update(self.call.id, |record| {
+            record.details.application.add_skipped(name)
+        });
         self.note(ReasonCode::TwimlVerbSkipped);
     }
 
     fn note_step(&self, step: ApplicationStep) {
-        self.script
-            .timeline(self.call, self.node.services)
-            .add(step);
+        self.script.timeline(self.call, self.services).add(step);
     }
 }
 

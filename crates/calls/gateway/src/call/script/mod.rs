@@ -336,6 +336,7 @@ pub(super) struct ScriptRunner<'a> {
     clock: AnchoredClock,
     /// Whether another process has answered the call.
     is_resumed: bool,
+    services: &'a Services,
     node: LocalNode<'a>,
     now: Instant,
 }
@@ -362,6 +363,7 @@ impl LiveCall {
             hold: &self.hold,
             clock: self.details.clock(),
             is_resumed: self.details.is_resumed(),
+            services: node.services,
             node,
             now,
         }
@@ -413,9 +415,7 @@ impl ScriptRunner<'_> {
     /// requests, and returns the fields of the call's recording.
     pub(super) fn end(&mut self, is_reported_here: bool) -> Option<Fields> {
         if let Some(running) = &self.script.running {
-            running
-                .streams
-                .judge_messages(self.call.id, self.node.services);
+            running.streams.judge_messages(self.call.id, self.services);
         }
         let recording = (self.script.stop() && is_reported_here).then(|| {
             for action in std::mem::take(&mut self.script.running().last_reports) {
