@@ -27,10 +27,8 @@ pub struct InboundCall {
     /// When the call reaches its maximum duration, ringing included.
     pub(crate) ends_at: Instant,
     acked: bool,
-    /// `None` if the rule has no wait policy.
-    ///
     /// A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
-    wait: Option<Box<Wait>>,
+    wait: Wait,
     callees: Callees,
     /// Between [`Input::Routing`] and [`Input::Routed`].
     is_routing: bool,
@@ -119,20 +117,14 @@ impl InboundCall {
     #[must_use]
     pub fn new(config: CallConfig, now: Instant) -> Self {
         let mut call = Self {
-            config,
             state: State::Ringing {
                 has_rung: false,
                 ring_again_at: now + config.ring_interval,
                 gives_up_at: now + config.ringing_timeout,
             },
             outputs: VecDeque::with_capacity(4),
-            ends_at: now + config.max_duration,
             acked: false,
-            wait: None,
-            has_entered: false,
-            requested_end: None,
-            callees: Callees::None,
-            is_routing: false,
+            ..Self::resumed(config, now + config.max_duration)
         };
         // The prompt and the digits need media, so the call is answered before it has a room.
         if config.asks_pin {
@@ -155,7 +147,7 @@ impl InboundCall {
             acked: true,
             callees: Callees::None,
             is_routing: false,
-            wait: None,
+            wait: Wait::default(),
             has_entered: false,
             requested_end: None,
         }
@@ -191,7 +183,7 @@ impl InboundCall {
             // The fallback gets the whole ringing timeout.
             *gives_up_at += policy.timeout.unwrap_or_default();
         }
-        self.wait = Some(Box::new(Wait::new(policy)));
+        self.wait = Wait::new(policy);
     }
 
     /// Lets phones ring for the caller. Call it for [`Output::Enter`].
@@ -233,18 +225,11 @@ impl InboundCall {
             }
             Input::Transferred => self.end(480, ReasonCode::Transferred),
             Input::Rung(outcome) => self.on_rung(outcome),
-            Input::SuspendWait(is_suspended) => {
-                if let Some(wait) = &mut self.wait {
-                    wait.suspend(is_suspended, now);
-                }
-            }
+            Input::SuspendWait(is_suspended) => self.wait.suspend(is_suspended, now),
             Input::AgentSilent => {
-                let has_fallback = self
-                    .wait
-                    .as_mut()
-                    .is_some_and(|wait| wait.take_fallback(now));
-                self.outputs
-                    .extend(has_fallback.then_some(Output::AbandonAgent));
+                if self.wait.take_fallback(now) {
+                    self.outputs.push_back(Output::AbandonAgent);
+                }
             }
             Input::BotFailed(reason) => self.on_bot_failed(reason, now),
             Input::End { status, reason } => self.end(status, reason),
@@ -304,7 +289,7 @@ impl InboundCall {
             State::Dialling { .. } | State::PlayingPrompt(_) | State::Active => self.ends_at,
             State::Closing(_) | State::Over => return None,
         };
-        let of_wait = self.wait.as_deref().and_then(Wait::deadline);
+        let of_wait = self.wait.deadline();
         let of_request = self.requested_end.map(|end| end.at);
         [Some(next), Some(self.ends_at), of_wait, of_request]
             .into_iter()
@@ -355,10 +340,10 @@ impl InboundCall {
 
     fn on_entered(&mut self, heard: bool, now: Instant) {
         self.has_entered = true;
-        let has_sound = self.wait.as_ref().is_some_and(|wait| wait.has_sound);
+
         if heard {
             self.end_wait();
-        } else if self.wait.as_mut().is_some_and(|wait| wait.begin(now)) {
+        } else if self.wait.begin(now) {
             self.outputs.push_back(Output::BeginWait);
         }
         if self.callees == Callees::Due {
@@ -367,7 +352,7 @@ impl InboundCall {
         }
         match self.state {
             // The caller can only hear the sounds of a wait policy in an answered call.
-            State::Ringing { .. } if has_sound || self.may_answer(heard) => self.answer(),
+            State::Ringing { .. } if self.wait.has_sound || self.may_answer(heard) => self.answer(),
             State::Ringing { .. } => self.outputs.push_back(Output::Status(CallStatus::Ringing)),
             // The call was answered earlier, as for a PIN or before a take-over.
             State::Active => self.activate(),
@@ -389,17 +374,14 @@ impl InboundCall {
             }
             RingOutcome::FellBack => {}
             // The caller has waited with music, and talks to an agent or a person by now.
-            RingOutcome::Failed(..) if is_heard && self.is_answered() && self.wait.is_some() => {}
+            RingOutcome::Failed(..) if is_heard && self.is_answered() && self.wait.has_policy() => {
+            }
             RingOutcome::Failed(status, reason) => self.end(status, reason),
         }
     }
 
     fn on_bot_failed(&mut self, reason: ReasonCode, now: Instant) {
-        if self
-            .wait
-            .as_mut()
-            .is_some_and(|wait| wait.take_fallback(now))
-        {
+        if self.wait.take_fallback(now) {
             self.outputs.push_back(Output::FallBack);
         } else {
             self.end(480, reason);
@@ -407,13 +389,13 @@ impl InboundCall {
     }
 
     fn on_unattended(&mut self, now: Instant) {
-        if self.wait.as_mut().is_some_and(|wait| wait.resume(now)) {
+        if self.wait.resume(now) {
             self.outputs.push_back(Output::BeginWait);
         }
     }
 
     fn end_wait(&mut self) {
-        if self.wait.as_deref_mut().is_some_and(Wait::end) {
+        if self.wait.end() {
             self.outputs.push_back(Output::EndWait);
         }
     }
@@ -422,7 +404,7 @@ impl InboundCall {
         if matches!(self.state, State::Closing(_) | State::Over) {
             return;
         }
-        match self.wait.as_mut().and_then(|wait| wait.handle_timeout(now)) {
+        match self.wait.handle_timeout(now) {
             Some(WaitTimeout::FallBack) => self.outputs.push_back(Output::FallBack),
             Some(WaitTimeout::End) => self.end(480, ReasonCode::WaitTimeout),
             None => {}
@@ -456,14 +438,9 @@ impl InboundCall {
 
     fn on_cancelled(&mut self) {
         // A CANCEL that has crossed the 200 has no effect (RFC 3261 §9.2).
-        if self.is_answered() {
-            return;
+        if !self.is_answered() {
+            self.end(487, ReasonCode::Cancelled);
         }
-        self.outputs.push_back(Output::Refuse {
-            status: 487,
-            reason: ReasonCode::Cancelled,
-        });
-        self.release(ReasonCode::Cancelled);
     }
 
     fn on_acked(&mut self) {
@@ -521,10 +498,7 @@ impl InboundCall {
                 let pin = (!pin.is_empty()).then_some(pin);
                 self.outputs.push_back(Output::CheckPin(pin));
             }
-            Dialled::TooLong => self.play_prompt(
-                PinPrompt::WrongPin,
-                AfterPrompt::Hangup(ReasonCode::WrongPin),
-            ),
+            Dialled::TooLong => self.on_pin_checked(PinCheck::Wrong),
         }
     }
 

@@ -29,8 +29,8 @@ pub struct OutboundCall {
     /// When the call reaches its maximum duration, ringing included.
     pub(crate) ends_at: Instant,
     role: Option<BranchRole>,
-    /// `None` if the request has no wait policy. The callee only waits once it is active.
-    wait: Option<Box<Wait>>,
+    /// The callee only waits once it is active.
+    wait: Wait,
     is_heard: bool,
     requested_end: Option<RequestedEnd>,
 }
@@ -80,11 +80,7 @@ impl OutboundCall {
             config,
             state: State::Entering,
             outputs: VecDeque::from([Output::Enter]),
-            ends_at: now + config.max_duration,
-            role: None,
-            wait: None,
-            is_heard: false,
-            requested_end: None,
+            ..Self::resumed(now + config.max_duration)
         }
     }
 
@@ -115,7 +111,7 @@ impl OutboundCall {
             outputs: VecDeque::new(),
             ends_at,
             role: None,
-            wait: None,
+            wait: Wait::default(),
             is_heard: false,
             requested_end: None,
         }
@@ -123,7 +119,7 @@ impl OutboundCall {
 
     /// Applies the wait policy of the call's request. Call it for [`Output::Enter`].
     pub fn set_wait_policy(&mut self, policy: &WaitPolicy) {
-        self.wait = Some(Box::new(Wait::new(policy)));
+        self.wait = Wait::new(policy);
     }
 
     /// Handles an event. Does nothing once the call is over.
@@ -159,18 +155,11 @@ impl OutboundCall {
             // Our 200 to a re-INVITE was never acknowledged (RFC 3261 §14.2).
             Input::AckTimedOut => self.end(ReasonCode::NoAck),
             Input::Transferred => self.end(ReasonCode::Transferred),
-            Input::SuspendWait(is_suspended) => {
-                if let Some(wait) = &mut self.wait {
-                    wait.suspend(is_suspended, now);
-                }
-            }
+            Input::SuspendWait(is_suspended) => self.wait.suspend(is_suspended, now),
             Input::AgentSilent => {
-                let has_fallback = self
-                    .wait
-                    .as_mut()
-                    .is_some_and(|wait| wait.take_fallback(now));
-                self.outputs
-                    .extend(has_fallback.then_some(Output::AbandonAgent));
+                if self.wait.take_fallback(now) {
+                    self.outputs.push_back(Output::AbandonAgent);
+                }
             }
             Input::BotFailed(reason) => self.on_bot_failed(reason, now),
             Input::End { reason, .. } => self.end(reason),
@@ -185,12 +174,12 @@ impl OutboundCall {
 
     /// Begins or ends the wait of an active callee for an agent or a person.
     fn follow_wait(&mut self, now: Instant) {
-        let Some(wait) = self.wait.as_mut().filter(|_| self.state == State::Active) else {
+        if self.state != State::Active {
             return;
-        };
-        if self.is_heard && wait.end() {
+        }
+        if self.is_heard && self.wait.end() {
             self.outputs.push_back(Output::EndWait);
-        } else if !self.is_heard && wait.begin(now) {
+        } else if !self.is_heard && self.wait.begin(now) {
             self.outputs.push_back(Output::BeginWait);
         }
     }
@@ -206,15 +195,12 @@ impl OutboundCall {
         if self.requested_end.is_some_and(|end| end.at <= now) {
             self.end(ReasonCode::EndRequested);
         }
-        match self
-            .wait
-            .as_mut()
-            .filter(|_| self.state == State::Active)
-            .and_then(|wait| wait.handle_timeout(now))
-        {
-            Some(WaitTimeout::FallBack) => self.outputs.push_back(Output::FallBack),
-            Some(WaitTimeout::End) => self.end(ReasonCode::WaitTimeout),
-            None => {}
+        if self.state == State::Active {
+            match self.wait.handle_timeout(now) {
+                Some(WaitTimeout::FallBack) => self.outputs.push_back(Output::FallBack),
+                Some(WaitTimeout::End) => self.end(ReasonCode::WaitTimeout),
+                None => {}
+            }
         }
         if self.state_deadline().is_some_and(|at| now >= at) {
             // An answered call only gets here as a standby branch that its requester has never settled.
@@ -230,7 +216,7 @@ impl OutboundCall {
     #[must_use]
     pub fn poll_timeout(&self) -> Option<Instant> {
         let of_state = self.state_deadline()?;
-        let of_wait = self.wait.as_deref().and_then(Wait::deadline);
+        let of_wait = self.wait.deadline();
         let of_request = self.requested_end.map(|end| end.at);
         [Some(of_state), of_wait, of_request]
             .into_iter()
@@ -288,11 +274,7 @@ impl OutboundCall {
     }
 
     fn on_bot_failed(&mut self, reason: ReasonCode, now: Instant) {
-        if self
-            .wait
-            .as_mut()
-            .is_some_and(|wait| wait.take_fallback(now))
-        {
+        if self.wait.take_fallback(now) {
             self.outputs.push_back(Output::FallBack);
         } else {
             self.end(reason);

@@ -10,7 +10,8 @@ use tandem_model::WaitPolicy;
 /// How long a caller without music waits for the fallback of a failed bot. It must not hear silence without end.
 const LAST_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// The wait of a caller for an agent or a person.
+/// The wait of a caller for an agent or a person. By default the call has no policy, and never waits.
+#[derive(Default)]
 pub(crate) struct Wait {
     /// The call must be answered, so that the caller hears the rule's sounds.
     pub(crate) has_sound: bool,
@@ -29,8 +30,10 @@ pub(crate) enum WaitTimeout {
     End,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
 enum State {
+    #[default]
+    NoPolicy,
     Entering,
     WaitingSince(Instant),
     Attended,
@@ -48,6 +51,10 @@ impl Wait {
         }
     }
 
+    pub(crate) fn has_policy(&self) -> bool {
+        self.state != State::NoPolicy
+    }
+
     /// The caller has entered a room without an attendant. Returns whether the wait begins: it may be running already.
     pub(crate) fn begin(&mut self, now: Instant) -> bool {
         self.begin_if_in(State::Entering, now) || self.resume(now)
@@ -60,10 +67,11 @@ impl Wait {
 
     /// An attendant is there. Returns whether the caller was waiting.
     pub(crate) fn end(&mut self) -> bool {
-        matches!(
-            std::mem::replace(&mut self.state, State::Attended),
-            State::WaitingSince(_)
-        )
+        self.has_policy()
+            && matches!(
+                std::mem::replace(&mut self.state, State::Attended),
+                State::WaitingSince(_)
+            )
     }
 
     /// With `true`, stops the timeout. With `false`, starts it again from the beginning.
@@ -96,7 +104,7 @@ impl Wait {
     pub(crate) fn deadline(&self) -> Option<Instant> {
         match self.state {
             State::WaitingSince(since) if !self.is_suspended => Some(since + self.timeout?),
-            State::WaitingSince(_) | State::Entering | State::Attended => None,
+            State::WaitingSince(_) | State::NoPolicy | State::Entering | State::Attended => None,
         }
     }
 
