@@ -72,24 +72,6 @@ pub struct Gateway {
 }
 
 impl Gateway {
-    /// Creates a gateway without calls.
-    #[must_use]
-    pub fn new(
-        config: GatewayConfig,
-        services: Services,
-        command_sender: CommandSender<GatewayCommand>,
-    ) -> Self {
-        let cluster = Cluster::alone(services.rooms.clone());
-        Self::for_threads(config, services, cluster)(command_sender)
-    }
-
-    /// Lets calls enter the rooms of other nodes, too. By default, all rooms are on this node.
-    #[must_use]
-    pub fn in_cluster(mut self, cluster: Cluster) -> Self {
-        self.cluster = cluster;
-        self
-    }
-
     /// Returns a function that creates the part of one gateway for each SIP thread, for at most 16 threads.
     pub fn for_threads(
         config: GatewayConfig,
@@ -443,9 +425,7 @@ impl Gateway {
                 let _ = requester.send(hand_over::leave_all(&ending, cx));
             }
             GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
-            GatewayCommand::ReferFinished(slot, outcome) => {
-                pending::finish(slot, outcome, cx);
-            }
+            GatewayCommand::ReferFinished(slot, outcome) => pending::finish(slot, outcome, cx),
             GatewayCommand::Move(order) => route::move_order(*order, cx),
             GatewayCommand::ChangeScript(order) => route::script_order(*order, cx),
             GatewayCommand::SensitiveInput(order) => route::sensitive_input_order(*order, cx),

@@ -10,7 +10,7 @@ use tandem_dispatch::placement::may_serve;
 use tandem_failover_io::Replication;
 use tandem_membership::nodes::Capacity;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{CallId, OutboundTrunk, PhoneNumber, ReasonCode, TrunkId};
+use tandem_model::{CallId, OutboundTrunk, PhoneNumber, ReasonCode, RoomName, TrunkId};
 use tandem_outbound::{NamedTrunk, OutboundRequest};
 use tandem_outbound::{Outbound, Ringer};
 use tandem_prompts::Prompts;
@@ -93,6 +93,11 @@ impl Services {
         self.plane
             .calls()
             .update(call, |record| record.notice(reason));
+    }
+
+    /// The room in the record of a call.
+    pub(crate) fn room_of(&self, call: &CallId) -> Option<RoomName> {
+        self.plane.calls().get(call)?.room
     }
 
     pub(crate) fn speech_meter(&self, call: &CallId) -> Arc<CallMeter> {

@@ -4,7 +4,6 @@
 //! over a *line*, a trunk that registers at its provider, must leave from the gateway that has registered it, and waits
 //! while the line moves to another gateway.
 
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
@@ -12,30 +11,23 @@ use tandem_dispatch::placement::{GatewayState, Unplaced};
 use tandem_model::ReasonCode;
 use tandem_usage::Denied;
 
-use crate::lines::{LineGateway, Lines};
-use crate::pacing::{Pacer, Permit, Rate};
+use crate::lines::LineGateway;
+use crate::pacing::{Permit, Rate};
 use crate::{ChoiceStage, ChosenTrunk, LocalGateway, OutboundRequest, TrunkChooser};
 
 /// How long a call waits for its line to be registered again. A silent gateway is given up after three seconds.
 const LINE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Lets calls wait until their trunk can take them.
-pub(crate) struct Departures {
-    pub(crate) lines: Arc<Lines>,
-    pub(crate) pacer: Arc<Pacer>,
-    pub(crate) chooser: Arc<TrunkChooser>,
-}
-
-impl Departures {
+impl TrunkChooser {
     /// Waits until the call's trunk, or a trunk of its route set, can take it.
-    pub(crate) async fn trunk(
+    pub(crate) async fn wait_for_trunk(
         &self,
         request: &OutboundRequest,
         gateway: &LocalGateway,
     ) -> Result<ChosenTrunk, Unplaced> {
         if request.dial.route.is_some() {
             let check = |one: &OutboundRequest| gateway.check_attempt(one);
-            let chosen = self.chooser.choose(request, ChoiceStage::Placement, &check);
+            let chosen = self.choose(request, ChoiceStage::Placement, &check);
             let chosen = chosen.await.inspect_err(|denied| {
                 if denied.reason != ReasonCode::GatewaysDraining {
                     gateway.record_refusal(request, denied);
@@ -78,16 +70,14 @@ impl Departures {
             .iter()
             .find_map(|trunk| match self.lines.gateway_of(trunk) {
                 LineGateway::At(node) => Some(node),
-                LineGateway::Any | LineGateway::Moving { .. } => {
-                    self.chooser.gateway_with_source_ip(trunk)
-                }
+                LineGateway::Any | LineGateway::Moving { .. } => self.gateway_with_source_ip(trunk),
             })
     }
 
     /// The only gateway that may place a call; `None` for any. Waits while the line changes its gateway, or must do so
     /// because that gateway has refused this call (`refusal` returns its state then). After the timeout any gateway may
     /// be tried, because many providers admit calls by password.
-    pub(crate) async fn gateway(
+    pub(crate) async fn wait_for_gateway(
         &self,
         request: &OutboundRequest,
         refusal: impl Fn(NodeId) -> Option<GatewayState>,

@@ -171,10 +171,7 @@ pub(crate) fn placed(placed: wire::Placed) -> Option<PlacedCall> {
 }
 
 pub(crate) fn not_taken(why: &wire::NotTaken) -> NotTaken {
-    NotTaken {
-        reason: reason(&why.reason),
-        text: why.text.as_str().into(),
-    }
+    NotTaken::new(reason(&why.reason), why.text.as_str())
 }
 
 pub(crate) fn failed(why: wire::Failed) -> CallFailed {

@@ -145,21 +145,19 @@ impl SharedCall {
     pub(crate) async fn wait(self) -> Result<(), CallFailed> {
         self.waiting.fetch_add(1, Ordering::Relaxed);
         // A guard, because a requester that disconnects drops this future in the middle of the wait.
-        let waiter = Waiter { shared: &self };
-        waiter.shared.answer.clone().await
+        let _waiter = Waiter(&self);
+        self.answer.clone().await
     }
 }
 
 /// Counts one requester that waits for the answer.
-struct Waiter<'a> {
-    shared: &'a SharedCall,
-}
+struct Waiter<'a>(&'a SharedCall);
 
 impl Drop for Waiter<'_> {
     fn drop(&mut self) {
-        let is_last = self.shared.waiting.fetch_sub(1, Ordering::Relaxed) == 1;
-        if let Some((call, originate)) = self.shared.ends.as_ref().filter(|_| is_last)
-            && self.shared.answer.peek().is_none()
+        let is_last = self.0.waiting.fetch_sub(1, Ordering::Relaxed) == 1;
+        if let Some((call, originate)) = self.0.ends.as_ref().filter(|_| is_last)
+            && self.0.answer.peek().is_none()
         {
             tracing::debug!(%call, "last requester left before the answer");
             originate.abandon(call);
@@ -309,12 +307,7 @@ impl LocalGateway {
         if self.has_placed(call) {
             return Ok(());
         }
-        let no = |reason, text: &str| {
-            Err(NotTaken {
-                reason,
-                text: text.into(),
-            })
-        };
+        let no = |reason, text| Err(NotTaken::new(reason, text));
         match self.nodes.own_state() {
             GatewayState::Draining => {
                 no(ReasonCode::GatewaysDraining, "the gateway is shutting down")
@@ -332,24 +325,18 @@ impl LocalGateway {
 
     /// A live call counts even if its request is forgotten, as after a take-over.
     pub(crate) fn has_placed(&self, call: &CallId) -> bool {
-        self.remembers(call) || self.nodes.plane().calls().has_live(call)
-    }
-
-    fn remembers(&self, call: &CallId) -> bool {
-        let recent = self.recent();
-        let beginning = recent.calls.get(call);
-        // A call that was not taken may go to another gateway.
-        beginning.is_some_and(|begun| !matches!(begun.peek(), Some(Err(_))))
+        let is_remembered = self.recent().get(call).is_some();
+        is_remembered || self.nodes.plane().calls().has_live(call)
     }
 
     /// Begins a call, or joins an earlier request for it. Calls with `ends_with_asker` cannot be requested again, so
     /// they are not remembered.
     pub(crate) async fn begin(&self, request: OutboundRequest) -> Result<SharedCall, NotTaken> {
         let Some(originate) = self.originate.get() else {
-            return Err(NotTaken {
-                reason: ReasonCode::GatewaysAway,
-                text: "this node has no gateway".into(),
-            });
+            return Err(NotTaken::new(
+                ReasonCode::GatewaysAway,
+                "this node has no gateway",
+            ));
         };
         if request.ends_with_asker {
             return begin(request, originate).await;
@@ -364,6 +351,14 @@ impl LocalGateway {
 }
 
 impl RecentCalls {
+    /// `None` also for a request that was not taken. That has sent no INVITE, so its repeat may begin the call, here or at
+    /// another gateway.
+    fn get(&self, call: &CallId) -> Option<&Beginning> {
+        self.calls
+            .get(call)
+            .filter(|begun| !matches!(begun.peek(), Some(Err(_))))
+    }
+
     fn join(
         &mut self,
         request: OutboundRequest,
@@ -372,9 +367,7 @@ impl RecentCalls {
     ) -> Beginning {
         self.forget(now);
         let call = request.call.clone();
-        let before = self.calls.get(&call);
-        // A request that was not taken has sent no INVITE, so its repeat may begin the call.
-        if let Some(before) = before.filter(|begun| !matches!(begun.peek(), Some(Err(_)))) {
+        if let Some(before) = self.get(&call) {
             return before.clone();
         }
         let begun = begin(request, originate).boxed().shared();

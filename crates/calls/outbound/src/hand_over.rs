@@ -63,9 +63,8 @@ async fn offer_to(
     node: NodeId,
     request: &OutboundRequest,
 ) -> Result<GatewayStream, NotTaken> {
-    let channel = peers
-        .channel(node)
-        .map_err(|status| stream_failed(&status))?;
+    let failed = |status: Status| gateway_unreachable(status.message());
+    let channel = peers.channel(node).map_err(failed)?;
     let (sender, messages) = mpsc::channel(MESSAGES);
     let word = ToGateway::Request(to_wire::request(request));
     // Cannot fail: the channel is still empty.
@@ -73,19 +72,12 @@ async fn offer_to(
     let mut receiver = CallsClient::new(channel)
         .place(ReceiverStream::new(messages))
         .await
-        .map_err(|status| stream_failed(&status))?
+        .map_err(failed)?
         .into_inner();
-    match receiver
-        .message()
-        .await
-        .map_err(|status| stream_failed(&status))?
-    {
-        Some(wire::PlacedWord {
-            word: Some(FromGateway::Ready(_)),
-        }) => Ok(GatewayStream { sender, receiver }),
-        Some(wire::PlacedWord {
-            word: Some(FromGateway::NotTaken(why)),
-        }) => Err(from_wire::not_taken(&why)),
+    let message = receiver.message().await.map_err(failed)?;
+    match message.and_then(|message| message.word) {
+        Some(FromGateway::Ready(_)) => Ok(GatewayStream { sender, receiver }),
+        Some(FromGateway::NotTaken(why)) => Err(from_wire::not_taken(&why)),
         Some(_) | None => Err(gateway_unreachable("its answer is malformed")),
     }
 }
@@ -129,13 +121,7 @@ impl GatewayStream {
     }
 }
 
-fn stream_failed(status: &Status) -> NotTaken {
-    gateway_unreachable(status.message())
-}
-
 fn gateway_unreachable(why: &str) -> NotTaken {
-    NotTaken {
-        reason: ReasonCode::GatewaysAway,
-        text: format!("the gateway cannot be reached: {why}").into(),
-    }
+    let text = format!("the gateway cannot be reached: {why}");
+    NotTaken::new(ReasonCode::GatewaysAway, text)
 }

@@ -40,7 +40,6 @@ mod trunk_choice;
 mod trunk_health;
 mod trunk_route;
 
-use departure::Departures;
 pub use forwarding::forwarded;
 pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
 pub use metrics::{CallPlaced, PlacementMetrics};

@@ -32,8 +32,8 @@ use crate::lines::Lines;
 use crate::outcome::RingingCall;
 use crate::pacing::Pacer;
 use crate::{
-    CallFailed, CallPlaced, ChosenTrunk, Departures, LocalGateway, NotTaken, OutboundRequest,
-    PlaceError, PlacedCall, PlacementMetrics, Settlement, TrunkRouter, from_wire,
+    CallFailed, CallPlaced, ChosenTrunk, LocalGateway, NotTaken, OutboundRequest, PlaceError,
+    PlacedCall, PlacementMetrics, Settlement, TrunkRouter, from_wire,
 };
 use crate::{TrunkChooser, TrunkHealth};
 
@@ -52,7 +52,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct Outbound {
     nodes: Arc<Nodes>,
     gateway: Arc<LocalGateway>,
-    departures: Departures,
+    chooser: Arc<TrunkChooser>,
     trunk_states: TrunkStates,
     metrics: Arc<dyn PlacementMetrics>,
     router: TrunkRouter,
@@ -82,18 +82,14 @@ impl Outbound {
         let trunk_states = TrunkStates::default();
         let chooser = Arc::new(TrunkChooser {
             nodes: Arc::clone(&nodes),
-            lines: Arc::clone(&lines),
-            pacer: Arc::clone(&pacer),
+            lines,
+            pacer,
             health: TrunkHealth::new(trunk_states.clone()),
         });
         Arc::new(Self {
             nodes,
             gateway,
-            departures: Departures {
-                lines,
-                pacer,
-                chooser,
-            },
+            chooser,
             trunk_states,
             metrics,
             router: TrunkRouter::default(),
@@ -109,19 +105,19 @@ impl Outbound {
     /// The gateway that has registered each trunk.
     #[must_use]
     pub fn lines(&self) -> &Arc<Lines> {
-        &self.departures.lines
+        &self.chooser.lines
     }
 
     /// Lets calls wait for the rate of their trunk.
     #[must_use]
     pub fn pacer(&self) -> &Arc<Pacer> {
-        &self.departures.pacer
+        &self.chooser.pacer
     }
 
     /// Chooses among the trunks of a route set.
     #[must_use]
     pub fn trunk_chooser(&self) -> &Arc<TrunkChooser> {
-        &self.departures.chooser
+        &self.chooser
     }
 
     /// The state of the outbound trunks that this node monitors.
@@ -147,7 +143,7 @@ impl Outbound {
         wanted: &PlacementRequest<'_>,
         trunk: Option<&TrunkId>,
     ) -> Placed {
-        let line = trunk.and_then(|trunk| self.departures.lines.gateway_of(trunk).holder());
+        let line = trunk.and_then(|trunk| self.chooser.lines.gateway_of(trunk).holder());
         self.decide_placement(wanted, &BTreeMap::new(), line)
     }
 
@@ -203,7 +199,7 @@ impl Outbound {
             return self.begin_now(request, preferred).await;
         }
         let ChosenTrunk { request, turn } = tokio::select! {
-            chosen = self.departures.trunk(request, &self.gateway) => chosen?,
+            chosen = self.chooser.wait_for_trunk(request, &self.gateway) => chosen?,
             () = cancelled => return Err(CallFailed::unavailable(ReasonCode::Cancelled).into()),
         };
         let begun = self.begin_now(&request, preferred).await;
@@ -258,19 +254,21 @@ impl Outbound {
             source_ip: request.source_ip(),
             call: request.call.as_str(),
         };
+        let lacks_gateway = |placed: &Placed| {
+            let outcome = placed.outcome.as_ref();
+            outcome.is_err_and(|why| may_try_another_gateway(why.reason))
+        };
         let began = Instant::now();
         loop {
             let refusal = |node| tried.get(&node).copied();
-            let line = self.departures.gateway(request, refusal, began).await;
+            let line = self.chooser.wait_for_gateway(request, refusal, began).await;
             // All attempts leave from one gateway, so the gateway that a later trunk of the route set needs is preferred.
-            let reserve = self.departures.gateway_of_reserve(request);
+            let reserve = self.chooser.gateway_of_reserve(request);
             let mut placed = self.decide_placement(&wanted, &tried, line.or(reserve));
             if line.is_none() && reserve.is_some() && placed.outcome.is_err() {
                 placed = self.decide_placement(&wanted, &tried, None);
             }
-            let outcome = placed.outcome.as_ref();
-            if preferred.is_none() && outcome.is_err_and(|why| may_try_another_gateway(why.reason))
-            {
+            if preferred.is_none() && lacks_gateway(&placed) {
                 // A gateway may have become free since its last heartbeat.
                 self.nodes.refresh_heartbeats().await;
                 placed = self.decide_placement(&wanted, &tried, line);
@@ -283,10 +281,7 @@ impl Outbound {
             // An emergency call exceeds the limits of its phone's gateway if no other one takes it.
             let own_node = self.nodes.plane().node_id();
             if request.is_emergency
-                && placed
-                    .outcome
-                    .as_ref()
-                    .is_err_and(|why| may_try_another_gateway(why.reason))
+                && lacks_gateway(&placed)
                 && !tried.contains_key(&own_node)
                 && self.nodes.can_send_from(wanted.source_ip)
             {

@@ -115,6 +115,19 @@ impl Dial {
             fields.insert(name.into(), value.into());
         }
     }
+
+    /// Shows the number of the account to a callee behind the trunk, unless it is an extension, which means nothing there.
+    pub fn show_number_of(&mut self, account: &Account) {
+        let is_public =
+            |own: &&PhoneNumber| own.as_str().starts_with('+') || self.trunk.numbers.contains(own);
+        if let Some(own) = account.spec.number.as_ref().filter(is_public) {
+            self.from_number = own.clone();
+            // The number now belongs to the account, and stays when the call changes its trunk.
+            if let Some(route) = &mut self.route {
+                route.trunk_number = None;
+            }
+        }
+    }
 }
 
 /// Registered phones of one account.
@@ -213,18 +226,12 @@ pub struct NotTaken {
     pub text: Box<str>,
 }
 
-impl Dial {
-    /// Shows the number of the account to a callee behind the trunk, unless it is an extension, which means nothing there.
-    pub fn show_number_of(&mut self, account: &Account) {
-        let is_public =
-            |own: &&PhoneNumber| own.as_str().starts_with('+') || self.trunk.numbers.contains(own);
-        if let Some(own) = account.spec.number.as_ref().filter(is_public) {
-            self.from_number = own.clone();
-            // The number now belongs to the account, and stays when the call changes its trunk.
-            if let Some(route) = &mut self.route {
-                route.trunk_number = None;
-            }
-        }
+impl NotTaken {
+    /// `text` is for the requester.
+    #[must_use]
+    pub fn new(reason: ReasonCode, text: impl Into<Box<str>>) -> Self {
+        let text = text.into();
+        Self { reason, text }
     }
 }
 
@@ -235,6 +242,17 @@ impl CallFailed {
         Self {
             sip_status: Some(480),
             sip_phrase: "Temporarily Unavailable".into(),
+            reason,
+            forward_to: None,
+        }
+    }
+
+    /// The failure of a call whose INVITE has no final response.
+    #[must_use]
+    pub fn without_status(reason: ReasonCode) -> Self {
+        Self {
+            sip_status: None,
+            sip_phrase: "".into(),
             reason,
             forward_to: None,
         }
@@ -334,9 +352,6 @@ fn status_text(status: Option<u16>, phrase: &str) -> String {
 
 impl From<Denied> for NotTaken {
     fn from(Denied { reason, text }: Denied) -> Self {
-        Self {
-            reason,
-            text: text.into(),
-        }
+        Self::new(reason, text)
     }
 }

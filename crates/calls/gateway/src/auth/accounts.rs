@@ -10,7 +10,7 @@ use tandem_sip_proto::{Endpoint, HeaderName, Message, Reply, ServerTx};
 
 use super::{Authenticator, CredentialCheck, Principal, is_accepted, limit_challenges};
 use crate::edge::Edge;
-use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::request::{IncomingRequest, Refused, with_fields};
 
 /// The digest realm of all accounts.
 const REALM: &str = "tandem";
@@ -143,9 +143,7 @@ pub(crate) fn respond_once(
     endpoint: &mut Endpoint,
     now: Instant,
 ) {
-    let reply = headers
-        .iter()
-        .fold(reply, |reply, (name, value)| reply.header(name, value));
+    let reply = with_fields(reply, headers);
     endpoint.respond(tx, &reply.to_tag("registrar"), now);
     endpoint.abandon(tx);
 }

@@ -12,16 +12,17 @@ use std::sync::Arc;
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_dispatch::{Attempt, PinInput};
-use tandem_model::{AllowedAddress, CallId, InboundTrunk};
-use tandem_sip_proto::{Flow, Message, ReferRequest, RefusedNetworks};
+use tandem_model::{AllowedAddress, CallId, InboundTrunk, ReasonCode};
+use tandem_sip_proto::{Flow, Message, ReferRequest, RefusedNetworks, Reply};
 
 use super::options::CallProfile;
-use super::{Inbound, Side};
+use super::{CallContext, Inbound, Side};
 use crate::auth::TrunkCredentials;
 use crate::edge::lists;
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::headers;
+use crate::sip::request::IncomingRequest;
 
 /// The sender of a REFER, or of an INVITE with Replaces.
 pub(crate) struct Claimant<'a> {
@@ -146,6 +147,31 @@ pub(super) fn credentials(call: CallProfile<'_>, services: &Services) -> Option<
         Side::Outbound(outbound) => TrunkCredentials::of_outbound(&outbound.request().dial),
     };
     Some(credentials).filter(TrunkCredentials::has_password)
+}
+
+/// Asks for the password of a trunk. `to_tag` is for a request outside a dialog.
+pub(super) fn challenge(
+    request: IncomingRequest<'_>,
+    to_tag: Option<&str>,
+    expected: &TrunkCredentials,
+    is_stale: bool,
+    cx: &mut CallContext<'_>,
+) {
+    let challenges = cx
+        .auth
+        .challenges(expected, request.message, request.flow, is_stale, cx.edge);
+    let mut reply = Reply::new(407).reason("Unauthorized");
+    if let Some(tag) = to_tag {
+        reply = reply.to_tag(tag);
+    }
+    for challenge in &challenges {
+        reply = reply.header("Proxy-Authenticate", challenge);
+    }
+    let why = headers::reason(407, ReasonCode::StaleProof);
+    if is_stale {
+        reply = reply.header("Reason", &why);
+    }
+    cx.endpoint.respond(request.tx, &reply, cx.now);
 }
 
 /// The trunk of a call as it is now, so that a withdrawn password or address stops working. A deleted trunk keeps

@@ -264,11 +264,11 @@ impl LiveCall {
             }
             Output::StartEarly => {
                 self.media.start_early(cx.services);
-                early_media::begin(&self.side, &self.info, &mut self.participant, cx.services);
+                early_media::begin(&mut self.sip(), cx.services);
             }
             Output::Start => {
                 self.media.start_answered(cx.services);
-                early_media::end(&self.side, &self.info, &mut self.participant, cx.services);
+                early_media::end(&mut self.sip(), cx.services);
                 self.remember_answer(cx.now, cx.services);
                 cx.ringing
                     .report_connected(self.profile(), self.participant.id().cloned());

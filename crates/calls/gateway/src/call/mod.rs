@@ -55,7 +55,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_call::{Call, InboundCall, OutboundCall};
-use tandem_model::{CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, attribute};
+use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode, attribute};
+use tandem_outbound::OutboundRequest;
 use tandem_rooms::{Cluster, Join};
 use tandem_rtp_proto::sdp::AudioStream;
 use tandem_sip_io::{CommandSender, Resolver};
@@ -167,16 +168,6 @@ struct NewCall {
     spans: CallSpans,
 }
 
-/// The parts of a restored call that depend on why it is restored, and on the ports and listeners of this node.
-struct RestoredCall {
-    state_machine: Call,
-    side: Side,
-    flow: Flow,
-    media: CallMedia,
-    failover: CallFailover,
-    began: Instant,
-}
-
 /// The direction of a call, with its specific state.
 enum Side {
     /// The peer called.
@@ -218,6 +209,22 @@ impl Side {
         match self {
             Self::Inbound(inbound) => Some(inbound),
             Self::Outbound(_) => None,
+        }
+    }
+
+    /// `None` for an outbound call.
+    fn rule(&self) -> Option<&DispatchRule> {
+        match self {
+            Self::Inbound(inbound) => Some(&inbound.rule),
+            Self::Outbound(_) => None,
+        }
+    }
+
+    /// `None` for an inbound call.
+    fn request(&self) -> Option<&OutboundRequest> {
+        match self {
+            Self::Inbound(_) => None,
+            Self::Outbound(outbound) => Some(outbound.request()),
         }
     }
 
@@ -382,15 +389,22 @@ impl<'a> CallContext<'a> {
         self.try_with_call(slot, work);
     }
 
+    /// Like [`Self::try_with_call`], for the call with this id.
+    fn try_with_call_by_id<T>(
+        &mut self,
+        id: &CallId,
+        work: impl FnOnce(&mut LiveCall, &mut Self) -> T,
+    ) -> Option<T> {
+        self.try_with_call(self.calls.slot_of(id.as_str())?, work)
+    }
+
     /// Runs `work` on the call with this id, unless it has ended.
     pub(crate) fn with_call_by_id(
         &mut self,
         id: &CallId,
         work: impl FnOnce(&mut LiveCall, &mut Self),
     ) {
-        if let Some(slot) = self.calls.slot_of(id.as_str()) {
-            self.with_call(slot, work);
-        }
+        self.try_with_call_by_id(id, work);
     }
 
     /// Runs `work` on the call that has received this INVITE, unless the INVITE has its ACK.
@@ -436,11 +450,6 @@ impl<'a> CallContext<'a> {
 
     fn location(&self) -> Location<'a> {
         self.node().location()
-    }
-
-    /// The id of a new call of this thread.
-    fn new_call_id(&self, project: ProjectId) -> CallId {
-        self.node().new_call_id(project)
     }
 
     /// Why this gateway takes no new call. After a 503 the peer tries another one, but not after a 403 or 404 (RFC 3263

@@ -62,10 +62,10 @@ impl<'a> CallProfile<'a> {
     /// The `Call-ID` of the first call in the chain that has led to this one, as by ringing or a transfer; else its
     /// own. Traces are linked by it.
     pub(super) fn correlation_id(&self) -> Box<str> {
-        let of_request = match self.side {
-            Side::Inbound(_) => None,
-            Side::Outbound(outbound) => outbound.request().correlation_id.clone(),
-        };
+        let of_request = self
+            .side
+            .request()
+            .and_then(|request| request.correlation_id.clone());
         of_request.unwrap_or_else(|| headers::text(self.side.sip_call_id()))
     }
 
@@ -163,12 +163,7 @@ impl<'a> CallProfile<'a> {
     }
 
     pub(super) fn machine_policy(&self) -> Option<MachinePolicy> {
-        match self.side {
-            Side::Inbound(_) => None,
-            Side::Outbound(outbound) => {
-                MachinePolicy::of(&outbound.request().participant.attributes).ok()?
-            }
-        }
+        MachinePolicy::of(&self.side.request()?.participant.attributes).ok()?
     }
 
     /// Whether the rule of an inbound call names an agent.
@@ -177,17 +172,11 @@ impl<'a> CallProfile<'a> {
     }
 
     pub(super) fn ring_policy(&self) -> Option<&'a RingPolicy> {
-        match self.side {
-            Side::Inbound(inbound) => inbound.rule.spec.attributes.ring_policy(),
-            Side::Outbound(_) => None,
-        }
+        self.side.rule()?.spec.attributes.ring_policy()
     }
 
     pub(super) fn built_in_rule(&self) -> Option<BuiltInRule> {
-        match self.side {
-            Side::Inbound(inbound) => BuiltInRule::of(inbound.rule.id.as_str()),
-            Side::Outbound(_) => None,
-        }
+        BuiltInRule::of(self.side.rule()?.id.as_str())
     }
 
     /// The owner of calls that the peer requests by REFER: the API key or account whose limits apply to them. They
@@ -208,10 +197,7 @@ impl<'a> CallProfile<'a> {
 
     /// The API key that has placed the call, or one that has led to it; empty for other calls.
     pub(super) fn api_key(&self) -> &'a str {
-        match self.side {
-            Side::Inbound(_) => "",
-            Side::Outbound(outbound) => &outbound.request().owner.key,
-        }
+        self.side.request().map_or("", |request| &request.owner.key)
     }
 
     /// The limits of the calls that the fallback of a wait policy places. The requester of an outbound call has chosen that
@@ -298,13 +284,12 @@ impl<'a> CallProfile<'a> {
 
     /// The names of the fields that a lent trunk adds to the call's INVITE. The carrier may repeat them in its responses.
     fn lent_fields(&self, services: &Services) -> Vec<Box<str>> {
-        let trunk = match self.side {
-            Side::Outbound(outbound) if !self.id.project().is_default() => {
-                outbound.request().dial.trunk_id.as_ref()
-            }
-            Side::Inbound(_) | Side::Outbound(_) => None,
-        };
-        trunk
+        let request = self
+            .side
+            .request()
+            .filter(|_| !self.id.project().is_default());
+        request
+            .and_then(|request| request.dial.trunk_id.as_ref())
             .and_then(|id| services.plane.catalog().outbound_trunk(id).cloned())
             .map_or_else(Vec::new, |lent| {
                 lent.spec.headers.literal.keys().cloned().collect()

@@ -1,10 +1,9 @@
 //! The functions that go through all parts of a call: to create them, to save and restore them, and to run their timers.
 //!
-//! A part has one line in each, and does the work in its own module. `new`, `restore` and `save` name every field of
-//! [`LiveCall`] without `..`, so a new part does not compile until it is saved, or left out on purpose. A part that is
-//! left out says why where it is defined.
+//! A part does the work in its own module. `new` and `save` name every field of [`LiveCall`] without `..`, so a new part
+//! does not compile until it is saved, or left out on purpose. A part that is left out says why where it is defined, and
+//! begins anew in a restored call.
 
-use std::mem::take;
 use std::time::Instant;
 
 use tandem_call::{Call, Input};
@@ -19,9 +18,8 @@ use super::media::info_keys::InfoStep;
 use super::session_timer::SessionStep;
 use super::{
     AgentMonitor, Announcement, CallContext, CallFailover, CallHold, CallPeer, CallScript,
-    CallSpans, DetailsWriter, DtmfFilter, EndRequest, HoldMusic, IncomingTransfer, InfoKeys,
-    LiveCall, LocalNode, NewCall, OutgoingTransfer, RestoredCall, RoomParticipant, SessionRefresh,
-    Side, StatusCallbacks, script,
+    DetailsWriter, DtmfFilter, EndRequest, HoldMusic, IncomingTransfer, InfoKeys, LiveCall,
+    LocalNode, NewCall, OutgoingTransfer, RoomParticipant, Side, StatusCallbacks, script,
 };
 use crate::login::outbound_login;
 use crate::saved_call::{SavedCall, SavedParts};
@@ -69,54 +67,22 @@ impl LiveCall {
     /// The call of another process. Its parts take their state out of `saved`, and leave the record there.
     pub(super) fn restore(
         slot: Slot,
-        mut call: RestoredCall,
+        mut call: NewCall,
+        failover: CallFailover,
         saved: &mut SavedCall,
         node: LocalNode<'_>,
     ) -> Self {
-        let id = saved.record.id.clone();
-        let info = take(&mut saved.info);
         // A caller in a room has already begun the script of its rule, and the rule may have been changed since.
-        let has_begun_script = saved.request.is_none() && call.failover.is_reentering();
+        let has_begun_script = saved.request.is_none() && failover.is_reentering();
         Self {
-            peer: CallPeer::restore(
-                &saved.peer,
-                call.flow,
-                &mut call.side,
-                &info,
-                id.project(),
-                node,
-            ),
-            id,
-            slot,
-            state_machine: call.state_machine,
-            trunk_call: call.side.trunk_series().map(TrunkSeries::begin_call),
-            side: call.side,
+            peer: CallPeer::restore(&saved.peer, &mut call, node),
             requests: restore_requests(slot, saved, node.services),
-            info,
-            media: call.media,
-            dtmf: DtmfFilter::default(),
-            info_keys: InfoKeys::default(),
-            // These two wait in `failover` until the peer has accepted this process.
-            session: SessionRefresh::default(),
-            participant: RoomParticipant::Absent,
-            agent: AgentMonitor::default(),
-            hold: CallHold::default(),
-            hold_music: HoldMusic::default(),
-            announcement: Announcement::default(),
-            end_request: EndRequest::default(),
             script: CallScript::restore(saved.script.take(), has_begun_script),
-            transfer: OutgoingTransfer::default(),
-            referral: IncomingTransfer::default(),
-            failover: call.failover,
             details: DetailsWriter::restore(&saved.record),
-            status_callbacks: StatusCallbacks::default(),
-            began: call.began,
-            deadline: None,
+            // It keeps the session timer and the participant until the peer has accepted this process.
+            failover,
             final_status: 200,
-            closing: None,
-            is_finished: false,
-            has_panicked: false,
-            spans: CallSpans::restore(&saved.record),
+            ..Self::new(slot, call)
         }
     }
 
@@ -177,10 +143,7 @@ impl LiveCall {
         Some(SavedCall {
             dialog: side.dialog()?.save(),
             peer: peer.save(side, node)?,
-            request: match side {
-                Side::Inbound(_) => None,
-                Side::Outbound(outbound) => Some(outbound.request().clone()),
-            },
+            request: side.request().cloned(),
             session: media.save()?,
             trust: media.trust(),
             entry,

@@ -13,7 +13,7 @@ use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{Dialog, Flow};
 
 use super::node::LocalNode;
-use super::{Side, next_hop};
+use super::{NewCall, Side, next_hop};
 use crate::call_info::CallInfo;
 use crate::command::CallCommand;
 use crate::phone_route::PhoneRoute;
@@ -45,17 +45,12 @@ impl CallPeer {
     }
 
     /// The peer of a call that another process had. Its dialog gets back the servers and the flow that it had there.
-    pub(super) fn restore(
-        saved: &SavedPeer,
-        flow: Flow,
-        side: &mut Side,
-        info: &CallInfo,
-        project: ProjectId,
-        node: LocalNode<'_>,
-    ) -> Self {
+    pub(super) fn restore(saved: &SavedPeer, call: &mut NewCall, node: LocalNode<'_>) -> Self {
+        let NewCall { id, side, info, .. } = call;
+        let flow = call.flow;
         let mut peer = Self::new(flow);
         peer.add_addresses(&saved.addresses);
-        peer.begin_dialog(side.dialog(), info, project);
+        peer.begin_dialog(side.dialog(), info, id.project());
         next_hop::restore(side, flow, &saved.servers, &saved.tls_names, node);
         let phone = saved.phone.clone().unwrap_or_default();
         peer.identify_phone(side.dialog(), info, Some(phone), node.services);

@@ -191,13 +191,11 @@ pub(crate) fn script_order(order: ScriptOrder, cx: &mut CallContext<'_>) {
         change,
         owner,
     } = order.request;
-    let outcome = cx.calls.slot_of(call.as_str()).and_then(|slot| {
-        cx.try_with_call(slot, |call, cx| {
-            if let Some(change) = change {
-                script::change(call, change, owner, ringing::dial::check_document, cx)?;
-            }
-            Ok(call.script.state())
-        })
+    let outcome = cx.try_with_call_by_id(&call, |call, cx| {
+        if let Some(change) = change {
+            script::change(call, change, owner, ringing::dial::check_document, cx)?;
+        }
+        Ok(call.script.state())
     });
     // The requester may have disconnected.
     let _ = order
@@ -206,11 +204,8 @@ pub(crate) fn script_order(order: ScriptOrder, cx: &mut CallContext<'_>) {
 }
 
 pub(crate) fn sensitive_input_order(order: SensitiveInputOrder, cx: &mut CallContext<'_>) {
-    let slot = cx.calls.slot_of(order.call.as_str());
-    let outcome = slot.and_then(|slot| {
-        cx.try_with_call(slot, |call, cx| {
-            sensitive_input::change(call, order.change.as_ref(), cx)
-        })
+    let outcome = cx.try_with_call_by_id(&order.call, |call, cx| {
+        sensitive_input::change(call, order.change.as_ref(), cx)
     });
     // The requester may have disconnected.
     let _ = order
@@ -223,12 +218,8 @@ pub(crate) fn move_order(order: MoveOrder, cx: &mut CallContext<'_>) {
     let id = order.request.call.clone();
     calls.tell(&id, CallEvent::Move(MoveStep::Initiated));
     let moved = cx
-        .calls
-        .slot_of(id.as_str())
-        .and_then(|slot| {
-            cx.try_with_call(slot, |call, cx| {
-                move_room::on_request(call, order.request, cx)
-            })
+        .try_with_call_by_id(&id, |call, cx| {
+            move_room::on_request(call, order.request, cx)
         })
         .unwrap_or(Err(MoveError::UnknownCall));
     let step = match moved {

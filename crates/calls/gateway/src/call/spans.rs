@@ -1,11 +1,13 @@
 //! The exported spans of a call.
 
 use tandem_call_log::{CallLog, CallRecord};
-use tandem_dispatch::{Decision, Verdict};
+use tandem_dispatch::Decision;
 use tandem_model::{CallId, ReasonCode};
 use tandem_rtp_io::LegReport;
 use tandem_telemetry::spans;
 use tracing::Span;
+
+use crate::record;
 
 /// The tracing spans of a call: one for the whole call, one until its answer, and one from then on. All are disabled
 /// without an exporter.
@@ -79,10 +81,7 @@ impl CallSpans {
 /// Records a decision of the matcher.
 pub(crate) fn note_decision(call: &CallId, matching: &Span, decision: &Decision) {
     let trunk = decision.trunk.as_ref().map(|trunk| trunk.id.as_str());
-    let rule = match &decision.verdict {
-        Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(rule.id.as_str()),
-        Verdict::Challenge | Verdict::Refuse(_) => None,
-    };
+    let rule = record::rule_of(decision).map(|rule| rule.id.as_str());
     let verdict = decision.verdict.code();
     tracing::debug!(%call, verdict, trunk, rule, "the matcher has decided on a call");
     if !matching.is_disabled() {

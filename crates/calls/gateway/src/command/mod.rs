@@ -212,11 +212,7 @@ pub enum RingCommand {
     /// One of these tasks can continue.
     Continue,
     /// The ring with this sequence number is over, for the call in this slot.
-    Outcome {
-        slot: u64,
-        sequence: u64,
-        result: Result<Branch, PlaceError>,
-    },
+    Outcome(Slot, u64, Result<Branch, PlaceError>),
     /// Nobody will join the other party of this bridge.
     LeaveBridge(RoomBridge),
     /// Connect or end a branch.
@@ -245,6 +241,14 @@ pub(crate) enum Order {
     /// End a call that was ringing when its process failed.
     EndRinging(Box<RingingCall>),
     HandOver(HandOverOrder),
+}
+
+impl Order {
+    /// Returns `false` if the queue of the thread is full. The order is then dropped with its requester.
+    pub(crate) fn post(self, thread: &CommandSender<GatewayCommand>) -> bool {
+        let command = GatewayCommand::Failover(Box::new(FailoverOrder(self)));
+        thread.post(command).is_ok()
+    }
 }
 
 /// Why a call is rebuilt from its copy. The fields are those of [`Orphan`](tandem_failover_io::Orphan).

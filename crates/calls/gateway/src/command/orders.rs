@@ -157,10 +157,6 @@ pub(crate) struct ReferTarget {
 }
 
 impl ReferTarget {
-    pub(crate) fn request(&self) -> &ReferRequest {
-        &self.refer_request
-    }
-
     /// Writes the target and the header fields of Refer-To into the INVITE. The trunk's own fields take precedence: its
     /// operator knows better than the peer what the provider needs.
     pub(crate) fn complete(&self, invitation: &mut Invitation, own: &OwnAddresses) {

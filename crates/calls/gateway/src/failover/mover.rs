@@ -11,7 +11,7 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_sip_io::{CommandSender, Locals};
 use tokio::sync::oneshot;
 
-use crate::command::{FailoverOrder, GatewayCommand, HandOverOrder, Order, Restoration};
+use crate::command::{GatewayCommand, HandOverOrder, Order, Restoration};
 use crate::saved_call::from_wire;
 
 /// Passes the steps of a hand-over to the SIP threads. The `HandOver` of `tandem-failover-io` owns this value, so a
@@ -77,14 +77,9 @@ impl MovableCalls for Mover {
         saved.skip_take_overs(orphan.take_overs);
         let flow = saved.flow_to_peer(None, &self.locals)?;
         let (requester, outcome) = oneshot::channel();
-        let order = FailoverOrder(Order::Restore(
-            Box::new(saved),
-            flow,
-            Restoration::HandOver(requester),
-        ));
+        let order = Order::Restore(Box::new(saved), flow, Restoration::HandOver(requester));
         let thread = self.command_sender.to_thread_of(orphan.id.as_str());
-        let posted = thread.post(GatewayCommand::Failover(Box::new(order)));
-        posted.is_ok().then_some(outcome)
+        order.post(&thread).then_some(outcome)
     }
 
     fn moved_audio(&self, call: &CallId) -> BoxFuture<'static, Option<MovedAudio>> {
@@ -95,11 +90,7 @@ impl MovableCalls for Mover {
 }
 
 fn post(thread: &CommandSender<GatewayCommand>, order: HandOverOrder) {
-    let order = FailoverOrder(Order::HandOver(order));
-    if thread
-        .post(GatewayCommand::Failover(Box::new(order)))
-        .is_err()
-    {
+    if !Order::HandOver(order).post(thread) {
         tracing::error!("the gateway is too busy for a step of a hand-over");
     }
 }

@@ -15,7 +15,7 @@ use tandem_outbound::OutboundRequest;
 use tandem_sip_io::{CommandSender, Locals, host};
 use tandem_telemetry::instruments;
 
-use crate::command::{FailoverOrder, GatewayCommand, Order, Restoration};
+use crate::command::{GatewayCommand, Order, Restoration};
 use crate::saved_call::{
     RingingCall, SKIPPED_REQUESTS, SavedCall, from_wire, last_carried, outline,
 };
@@ -73,7 +73,7 @@ impl Resumer {
             None => Some(self.command_sender.to_thread_of(record.id.as_str())),
             Some(_) => self.command_sender.to_each().next(),
         };
-        if !thread.is_some_and(|thread| post(&thread, Order::EndRinging(Box::new(call)))) {
+        if !thread.is_some_and(|thread| Order::EndRinging(Box::new(call)).post(&thread)) {
             let id = record.id.clone();
             abandon(
                 &self.services,
@@ -107,7 +107,7 @@ impl Resumer {
         let thread = self.command_sender.to_thread_of(saved.record.id.as_str());
         saved
             .flow_to_peer(source, &self.locals)
-            .is_some_and(|flow| post(&thread, Order::Restore(Box::new(saved), flow, restoration)))
+            .is_some_and(|flow| Order::Restore(Box::new(saved), flow, restoration).post(&thread))
     }
 }
 
@@ -203,7 +203,7 @@ impl Resume for Resumer {
     fn advise(&self, id: CallId, advice: Advice) {
         let sender = self.command_sender.to_thread_of(id.as_str());
         // If the queue is full, the attempt ends by its own timeout.
-        post(&sender, Order::Advise(id, advice));
+        Order::Advise(id, advice).post(&sender);
     }
 
     fn keep_ports_free(&self, ports: &[SocketAddr]) {
@@ -218,15 +218,9 @@ impl Resume for Resumer {
     fn fence(&self, superseded: &[CallId], lease: Instant) {
         for sender in self.command_sender.to_each() {
             // If the queue is full, the next lease names the same calls.
-            post(&sender, Order::Fence(superseded.to_vec(), lease));
+            Order::Fence(superseded.to_vec(), lease).post(&sender);
         }
     }
-}
-
-fn post(sender: &CommandSender<GatewayCommand>, order: Order) -> bool {
-    sender
-        .post(GatewayCommand::Failover(Box::new(FailoverOrder(order))))
-        .is_ok()
 }
 
 /// Gives up a call whose peer this node cannot even address.

@@ -34,9 +34,9 @@ use tracing::Span;
 use crate::command::orders::{
     CallOrder, FoundTrunk, MoveOrder, Requester, ScriptOrder, SensitiveInputOrder, TransferOrder,
 };
-use crate::command::{FailoverOrder, GatewayCommand, Order, RingCommand};
+use crate::command::{GatewayCommand, Order, RingCommand};
 use crate::guard::DestinationGuard;
-use crate::outbound::trunk_search::{TrunkSearch, look_up_targets, refused};
+use crate::outbound::trunk_search::{TrunkSearch, look_up_targets};
 use crate::services::Services;
 use crate::toll;
 
@@ -64,42 +64,25 @@ impl Originate for Originator {
         &self,
         request: TransferRequest,
     ) -> BoxFuture<'static, Result<Transferred, TransferError>> {
-        let (requester, outcome) = oneshot::channel();
-        // The id of a call determines its SIP thread, so no table is needed to find the call.
-        let sender = self.command_sender.to_thread_of(request.call.as_str());
-        let order = Box::new(TransferOrder { request, requester });
-        let posted = sender.post(GatewayCommand::Transfer(order));
-        async move {
-            posted.map_err(|_| TransferError::CallGone)?;
-            outcome.await.unwrap_or(Err(TransferError::CallGone))
-        }
-        .boxed()
+        self.ask(
+            &request.call.clone(),
+            TransferError::CallGone,
+            |requester| GatewayCommand::Transfer(Box::new(TransferOrder { request, requester })),
+        )
     }
 
     fn relocate(&self, request: MoveRequest) -> BoxFuture<'static, Result<(), MoveError>> {
-        let (requester, outcome) = oneshot::channel();
-        let sender = self.command_sender.to_thread_of(request.call.as_str());
-        let posted = sender.post(GatewayCommand::Move(Box::new(MoveOrder {
-            request,
-            requester,
-        })));
-        async move {
-            posted.map_err(|_| MoveError::CallGone)?;
-            outcome.await.unwrap_or(Err(MoveError::CallGone))
-        }
-        .boxed()
+        self.ask(&request.call.clone(), MoveError::CallGone, |requester| {
+            GatewayCommand::Move(Box::new(MoveOrder { request, requester }))
+        })
     }
 
     fn change_script(&self, request: ScriptRequest) -> BoxFuture<'static, ScriptOutcome> {
-        let (requester, outcome) = oneshot::channel();
-        let sender = self.command_sender.to_thread_of(request.call.as_str());
-        let order = Box::new(ScriptOrder { request, requester });
-        let posted = sender.post(GatewayCommand::ChangeScript(order));
-        async move {
-            posted.map_err(|_| ScriptRefusal::GatewayBusy)?;
-            outcome.await.unwrap_or(Err(ScriptRefusal::GatewayBusy))
-        }
-        .boxed()
+        self.ask(
+            &request.call.clone(),
+            ScriptRefusal::GatewayBusy,
+            |requester| GatewayCommand::ChangeScript(Box::new(ScriptOrder { request, requester })),
+        )
     }
 
     fn change_sensitive_inputs(
@@ -107,21 +90,13 @@ impl Originate for Originator {
         call: &CallId,
         change: Option<SensitiveInputChange>,
     ) -> BoxFuture<'static, SensitiveInputOutcome> {
-        let (requester, outcome) = oneshot::channel();
-        let order = Box::new(SensitiveInputOrder {
-            call: call.clone(),
-            change,
-            requester,
-        });
-        let posted = self
-            .command_sender
-            .to_thread_of(call.as_str())
-            .post(GatewayCommand::SensitiveInput(order));
-        async move {
-            posted.map_err(|_| SensitiveInputError::Busy)?;
-            outcome.await.unwrap_or(Err(SensitiveInputError::Busy))
-        }
-        .boxed()
+        self.ask(call, SensitiveInputError::Busy, |requester| {
+            GatewayCommand::SensitiveInput(Box::new(SensitiveInputOrder {
+                call: call.clone(),
+                change,
+                requester,
+            }))
+        })
     }
 
     fn settle(
@@ -136,19 +111,14 @@ impl Originate for Originator {
     }
 
     fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
-        let posted = self
-            .command_sender
-            .to_thread_of(call.as_str())
-            .post(GatewayCommand::HangUp(call.clone(), ReasonCode::Removed));
-        posted.map_err(|_| GatewayBusy)
+        self.cut_off(call, ReasonCode::Removed)
     }
 
     fn save(&self, call: &CallId, change: CallChange) -> BoxFuture<'static, SaveOutcome> {
         let (requester, outcome) = oneshot::channel();
-        let order = FailoverOrder(Order::Save(call.clone(), change, requester));
         let sender = self.command_sender.to_thread_of(call.as_str());
         // If the queue is full, the order is dropped with its requester, and is given again.
-        let _ = sender.post(GatewayCommand::Failover(Box::new(order)));
+        Order::Save(call.clone(), change, requester).post(&sender);
         outcome
             .map(|outcome| outcome.unwrap_or(SaveOutcome::Pending))
             .boxed()
@@ -217,6 +187,21 @@ impl Originator {
         }
     }
 
+    /// Sends a command to the SIP thread of a call, and resolves with its reply; with `lost` if that never comes.
+    fn ask<T: Send + 'static, E: Send + 'static>(
+        &self,
+        call: &CallId,
+        lost: E,
+        command: impl FnOnce(oneshot::Sender<Result<T, E>>) -> GatewayCommand,
+    ) -> BoxFuture<'static, Result<T, E>> {
+        let (requester, reply) = oneshot::channel();
+        // The id of a call determines its SIP thread, so no table is needed to find the call.
+        let sender = self.command_sender.to_thread_of(call.as_str());
+        // If the queue is full, the command is dropped with its requester.
+        let _ = sender.post(command(requester));
+        reply.map(|reply| reply.unwrap_or(Err(lost))).boxed()
+    }
+
     /// Checks the limits before any look-up. A call that then cannot begin does not count.
     async fn begin_within_limits(
         self,
@@ -266,7 +251,7 @@ impl Originator {
         let (Some(_), Some(room), Some(identity)) =
             (record.times.answered, record.room, record.identity)
         else {
-            return Err(refused(
+            return Err(NotTaken::new(
                 ReasonCode::RequestPending,
                 "the call with this idempotency key still rings",
             ));
@@ -305,7 +290,7 @@ impl Originator {
                 look_up_targets(&request, &self.resolver).await?
             }
             Some(_) if contacts.is_empty() => {
-                return Err(refused(
+                return Err(NotTaken::new(
                     ReasonCode::NotRegistered,
                     ReasonCode::NotRegistered.cause(),
                 ));
@@ -344,9 +329,13 @@ impl Originator {
             .post(GatewayCommand::Originate(Box::new(order)))
             .is_err()
         {
-            return Err(refused(ReasonCode::GatewaysFull, "the gateway is too busy"));
+            return Err(NotTaken::new(
+                ReasonCode::GatewaysFull,
+                "the gateway is too busy",
+            ));
         }
-        let stopped = |_| refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+        let stopped =
+            |_| NotTaken::new(ReasonCode::GatewaysDraining, "the gateway is shutting down");
         // The first error is that of a gateway that has dropped the order, and the second is its refusal.
         let placed = has_begun.await.map_err(stopped)??;
         let participant = match placed.participant {
@@ -361,18 +350,11 @@ impl Originator {
                 sip_call_id: placed.sip_call_id,
             },
             answer: answered
-                .map(|result| result.unwrap_or_else(|_| Err(stopping())))
+                .map(|result| {
+                    result.unwrap_or_else(|_| Err(CallFailed::without_status(ReasonCode::Draining)))
+                })
                 .boxed(),
         })
-    }
-}
-
-fn stopping() -> CallFailed {
-    CallFailed {
-        forward_to: None,
-        sip_status: None,
-        sip_phrase: "".into(),
-        reason: ReasonCode::Draining,
     }
 }
 

@@ -211,14 +211,12 @@ pub(crate) async fn look_up_targets(
     request: &OutboundRequest,
     resolver: &Resolver,
 ) -> Result<Vec<Flow>, NotTaken> {
-    let unresolved = |text: String| refused(ReasonCode::TrunkUnresolved, text);
+    let unresolved = |text: String| NotTaken::new(ReasonCode::TrunkUnresolved, text);
     let hop = next_hop(request).map_err(unresolved)?;
     let host = hop.host.clone();
     let (reply, found) = oneshot::channel();
     let dial = &request.dial;
-    let fields = &dial.trunk.headers.literal;
-    let may_choose_host =
-        dial.trunk_id.is_none() || fields.keys().any(|name| name.eq_ignore_ascii_case("Route"));
+    let may_choose_host = dial.trunk_id.is_none() || dial.trunk.custom_route().is_some();
     let key: &str = &request.owner.key;
     let owner = (may_choose_host && !key.is_empty()).then_some(key);
     let resolver = resolver.with_source(request.source_ip());
@@ -226,7 +224,7 @@ pub(crate) async fn look_up_targets(
         // The requester may have disconnected.
         let _ = reply.send(targets);
     });
-    let stopped = |_| refused(ReasonCode::GatewaysDraining, "the gateway is shutting down");
+    let stopped = |_| NotTaken::new(ReasonCode::GatewaysDraining, "the gateway is shutting down");
     let found = found.await.map_err(stopped)?;
     let mut targets = found.map_err(|error| {
         let reason = match error {
@@ -238,13 +236,8 @@ pub(crate) async fn look_up_targets(
             | LookupError::Unanswered
             | LookupError::Busy => ReasonCode::TrunkUnresolved,
         };
-        refused(reason, format!("trunk.address is {host:?}: {error}"))
+        NotTaken::new(reason, format!("trunk.address is {host:?}: {error}"))
     })?;
     targets.truncate(MAX_TARGETS);
     Ok(targets)
-}
-
-pub(crate) fn refused(reason: ReasonCode, text: impl Into<Box<str>>) -> NotTaken {
-    let text = text.into();
-    NotTaken { reason, text }
 }

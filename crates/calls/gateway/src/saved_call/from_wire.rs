@@ -229,19 +229,11 @@ fn verdict(saved: &wire::SavedRecord, account: Option<&str>) -> Option<VerdictRe
             .into_iter()
             .find(|code| *code == saved.verdict)
             .unwrap_or(VERDICTS[0]),
-        trunk: saved
-            .trunk_id
-            .as_deref()
-            .map(TrunkId::try_new)
-            .transpose()
-            .ok()?,
+        trunk: optional(saved.trunk_id.as_deref(), |id| TrunkId::try_new(id).ok())?,
         account: account.map(AccountId::try_new).transpose().ok()?,
-        rule: saved
-            .rule_id
-            .as_deref()
-            .map(DispatchRuleId::try_new)
-            .transpose()
-            .ok()?,
+        rule: optional(saved.rule_id.as_deref(), |id| {
+            DispatchRuleId::try_new(id).ok()
+        })?,
         revision: Revision(saved.revision),
         pin: match saved.pin_tag.as_deref() {
             None => PinInput::NotAsked,

@@ -11,38 +11,23 @@ use tandem_rtp_proto::sdp::{AudioStream, Encryption, NotAgreed, Policy, Rejected
 use tandem_rtp_proto::srtp::Seed;
 use tandem_sip_proto::Transport;
 
-/// Status, reason and `Warning` value of a refused offer.
-pub(crate) struct RefusedOffer {
-    pub(crate) status: u16,
-    pub(crate) reason: ReasonCode,
-    pub(crate) warning: Option<String>,
+use super::request::Refused;
+
+/// The refusal of an offer, with a `Warning` of this code (RFC 3261 §20.43).
+fn with_warning(refused: Refused, code: u16, text: &str) -> Refused {
+    let text = text.replace(['"', '\\'], "'");
+    refused.with("Warning", &format!("{code} tandem \"{text}\""))
 }
 
-impl RefusedOffer {
-    fn new(status: u16, reason: ReasonCode, warning: u16, text: &str) -> Self {
-        let text = text.replace(['"', '\\'], "'");
-        Self {
-            status,
-            reason,
-            warning: Some(format!("{warning} tandem \"{text}\"")),
+fn refusal(error: &NotAgreed) -> Refused {
+    let code = match error {
+        NotAgreed::Rejected(rejected) => rejected.warning(),
+        NotAgreed::Missing | NotAgreed::Unreadable(_) | NotAgreed::Glare | NotAgreed::NoOffer => {
+            399
         }
-    }
-
-    fn of(error: &NotAgreed) -> Self {
-        let warning = match error {
-            NotAgreed::Rejected(rejected) => rejected.warning(),
-            NotAgreed::Missing
-            | NotAgreed::Unreadable(_)
-            | NotAgreed::Glare
-            | NotAgreed::NoOffer => 399,
-        };
-        Self::new(
-            error.status(),
-            reason_of(error),
-            warning,
-            &error.to_string(),
-        )
-    }
+    };
+    let refused = Refused::new(error.status(), reason_of(error));
+    with_warning(refused, code, &error.to_string())
 }
 
 /// Creates the SDP session of a call with these media options. Peers on a WebSocket are taken for browsers, which need
@@ -85,11 +70,11 @@ pub(crate) fn accept_invite(
     media: &MediaConfig,
     transport: Transport,
     offer: Option<&[u8]>,
-) -> Result<(Session, Option<AudioStream>), RefusedOffer> {
+) -> Result<(Session, Option<AudioStream>), Refused> {
     let mut session = session(media, transport);
     let Some(offer) = offer else {
         if !media.has_codec() {
-            return Err(RefusedOffer::of(&Rejected::NoCodec.into()));
+            return Err(refusal(&Rejected::NoCodec.into()));
         }
         return Ok((session, None));
     };
@@ -114,17 +99,13 @@ pub(crate) fn is_from_firefox(description: &[u8]) -> bool {
 }
 
 /// Negotiates the SDP offer in the body of an INVITE.
-pub(crate) fn accept_offer(
-    session: &mut Session,
-    body: &[u8],
-) -> Result<AudioStream, RefusedOffer> {
+pub(crate) fn accept_offer(session: &mut Session, body: &[u8]) -> Result<AudioStream, Refused> {
     if body.is_empty() {
         let text = "An INVITE must contain an offer";
-        return Err(RefusedOffer::new(488, ReasonCode::NoCommonCodec, 399, text));
+        let refused = Refused::new(488, ReasonCode::NoCommonCodec);
+        return Err(with_warning(refused, 399, text));
     }
-    session
-        .take_offer(body)
-        .map_err(|error| RefusedOffer::of(&error))
+    session.take_offer(body).map_err(|error| refusal(&error))
 }
 
 /// The reason code of a failed negotiation.

@@ -5,7 +5,6 @@ use std::time::Instant;
 use tandem_model::{CallId, ReasonCode};
 use tandem_sip_proto::{DialogError, Endpoint, Flow, Message, Reply, ServerTx};
 
-use super::offer::RefusedOffer;
 use super::{SUPPORTED, headers};
 
 /// A received request, with its transaction and its way in.
@@ -20,11 +19,8 @@ impl IncomingRequest<'_> {
     /// Refuses a request inside a dialog.
     pub(crate) fn refuse(self, refused: &Refused, endpoint: &mut Endpoint, now: Instant) {
         let text = headers::reason(refused.status, refused.reason);
-        let mut reply = Reply::new(refused.status).header("Reason", &text);
-        for (name, value) in &refused.fields {
-            reply = reply.header(name, value);
-        }
-        endpoint.respond(self.tx, &reply, now);
+        let reply = Reply::new(refused.status).header("Reason", &text);
+        endpoint.respond(self.tx, &with_fields(reply, &refused.fields), now);
     }
 
     /// Refuses a request that has reached its call, and logs that under the call's id.
@@ -76,21 +72,6 @@ impl Refused {
     }
 }
 
-impl From<RefusedOffer> for Refused {
-    fn from(error: RefusedOffer) -> Self {
-        let fields = error
-            .warning
-            .map(|warning| ("Warning", warning))
-            .into_iter()
-            .collect();
-        Self {
-            status: error.status,
-            reason: error.reason,
-            fields,
-        }
-    }
-}
-
 impl From<DialogError> for Refused {
     fn from(error: DialogError) -> Self {
         let reason = match error {
@@ -99,6 +80,32 @@ impl From<DialogError> for Refused {
         };
         Self::new(error.status(), reason)
     }
+}
+
+/// Adds header fields to a response.
+pub(crate) fn with_fields<'a>(
+    reply: Reply<'a>,
+    fields: &'a [(impl AsRef<str>, String)],
+) -> Reply<'a> {
+    fields.iter().fold(reply, |reply, (name, value)| {
+        reply.header(name.as_ref(), value)
+    })
+}
+
+/// The 200 to an INVITE or an UPDATE. `timer` has the header fields of the session timer.
+pub(crate) fn session_reply<'a>(
+    contact: &'a str,
+    timer: &'a [(&str, String)],
+    description: Option<&'a str>,
+) -> Reply<'a> {
+    let mut reply = Reply::new(200)
+        .header("Contact", contact)
+        .header("Allow", tandem_sip_proto::ALLOW)
+        .header("Supported", SUPPORTED);
+    if let Some(description) = description {
+        reply = reply.body("application/sdp", description.as_bytes());
+    }
+    with_fields(reply, timer)
 }
 
 /// The response to OPTIONS (RFC 3261 §11.2).

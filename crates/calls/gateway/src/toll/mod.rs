@@ -102,16 +102,7 @@ pub(crate) fn admit_outbound(
     replaces_own_call: bool,
 ) -> Result<(), Denied> {
     // An attended transfer between two calls of this node reaches no provider, unless a Route leads there.
-    let has_route = || {
-        request
-            .dial
-            .trunk
-            .headers
-            .literal
-            .keys()
-            .any(|name| name.eq_ignore_ascii_case("Route"))
-    };
-    if replaces_own_call && !has_route() {
+    if replaces_own_call && request.dial.trunk.custom_route().is_none() {
         return Ok(());
     }
     let plane = &services.plane;

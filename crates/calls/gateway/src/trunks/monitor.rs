@@ -111,12 +111,6 @@ impl Work {
             Self::Register(registrant) => registrant.poll_timeout(),
         }
     }
-
-    fn remove_registration(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        if let Self::Register(registrant) = self {
-            registrant.remove(endpoint, now);
-        }
-    }
 }
 
 impl TrunkMonitor {
@@ -408,7 +402,7 @@ impl TrunkMonitor {
         // A changed binding may belong to another account at the provider, so the old one is removed and not just
         // replaced.
         if !is_wanted && let Some(token) = current {
-            self.update_task(token, now, |work| work.remove_registration(endpoint, now));
+            self.update_registrant(token, now, |one| one.remove(endpoint, now));
             // The response to its removal must not change the state of the trunk.
             self.forget_registrant(id);
         }
@@ -437,11 +431,7 @@ impl TrunkMonitor {
             .copied()
             .collect();
         if !targets.is_empty() {
-            self.update_task(token, now, |work| {
-                if let Work::Register(registrant) = work {
-                    registrant.set_targets(targets, now);
-                }
-            });
+            self.update_registrant(token, now, |one| one.set_targets(targets, now));
         }
     }
 
@@ -456,11 +446,7 @@ impl TrunkMonitor {
             && let Some(former) = term.former.clone()
         {
             tracing::debug!(trunk = %id, term = term.number, "this gateway takes over a registration");
-            self.update_task(token, now, |work| {
-                if let Work::Register(registrant) = work {
-                    registrant.take_over(former, endpoint, now);
-                }
-            });
+            self.update_registrant(token, now, |one| one.take_over(former, endpoint, now));
         }
     }
 
@@ -468,11 +454,7 @@ impl TrunkMonitor {
     fn abandon_registration(&mut self, id: &TrunkId, endpoint: &mut Endpoint, now: Instant) {
         let monitored = self.trunks.get(id);
         if let Some(token) = monitored.and_then(|monitored| monitored.registrant) {
-            self.update_task(token, now, |work| {
-                if let Work::Register(registrant) = work {
-                    registrant.abandon(endpoint, now);
-                }
-            });
+            self.update_registrant(token, now, |one| one.abandon(endpoint, now));
         }
     }
 
@@ -490,9 +472,7 @@ impl TrunkMonitor {
         }
         // A registered trunk stays in the table until the removal of its binding is over.
         match registrant {
-            Some(token) => {
-                self.update_task(token, now, |work| work.remove_registration(endpoint, now))
-            }
+            Some(token) => self.update_registrant(token, now, |one| one.remove(endpoint, now)),
             None => self.publish_state(id, now),
         }
     }
@@ -525,6 +505,14 @@ impl TrunkMonitor {
             work,
         };
         self.tasks.insert(token, task);
+    }
+
+    fn update_registrant(&mut self, token: u64, now: Instant, does: impl FnOnce(&mut Registrant)) {
+        self.update_task(token, now, |work| {
+            if let Work::Register(registrant) = work {
+                does(registrant);
+            }
+        });
     }
 
     /// Calls `does` on a task, then sets the task's timer and publishes the state of its trunk.

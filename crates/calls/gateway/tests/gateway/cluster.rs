@@ -82,7 +82,7 @@ impl Node {
         let sip = tandem_sip_io::start(
             tandem_sip_io::Config::new(vec![listener]),
             |command_sender, _| {
-                Gateway::new(config, services, command_sender).in_cluster(cluster.clone())
+                Gateway::for_threads(config, services, cluster.clone())(command_sender)
             },
         );
         let sip = sip.expect("a port");

@@ -13,7 +13,7 @@ use tandem_sip_proto::{
 use tandem_telemetry::spans;
 
 use self::sender::Sender;
-use super::failover::floating;
+use super::failover::{self, floating};
 use super::{CallContext, LiveCall, Side, inbound, media_events, next_hop, transfer};
 use crate::pending_byes::PendingBye;
 use crate::services::Services;
@@ -95,15 +95,7 @@ impl LiveCall {
         cx.services.note_repair(&self.id, request.message);
         let has_reconnected = request.flow.transport.is_reliable()
             && former.is_some_and(|former| former.connection != request.flow.connection);
-        if has_reconnected
-            && self.failover.peer_reconnected(
-                &self.id,
-                &mut self.requests,
-                &mut self.media,
-                cx.services,
-                cx.now,
-            )
-        {
+        if has_reconnected && failover::peer_reconnected(&mut self.sip(), cx.services, cx.now) {
             self.drive(cx);
         }
         true

@@ -9,6 +9,7 @@ use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 use crate::call::failover::{self, ReinviteOutcome};
 use crate::call::{CallContext, LiveCall, SipSession, transfer};
 use crate::services::Services;
+use crate::sip::headers;
 
 pub(super) fn handle_response(
     call: &mut LiveCall,
@@ -36,32 +37,13 @@ pub(super) fn handle_response(
     let Some(RequestOutcome::Answered { method, message }) = outcome else {
         return;
     };
-    match method {
-        Method::Refer => {
-            let phrase = String::from_utf8_lossy(message.reason()).into();
-            transfer::handle_input(call, TransferInput::Response(message.status(), phrase), cx);
-        }
-        Method::Update | Method::Invite => {
-            let input = refreshed(&mut call.sip(), method, &message, cx.services, cx.now);
-            call.handle_inputs(input, cx.now);
-        }
-        Method::Notify => transfer::handle_notify_response(call, Some(message.status()), cx),
-        Method::Options => {
-            let is_handled = failover::handle_probe(call, &message, cx);
-            // Every status shows that the peer is there, except these two, which end a dialog (RFC 3261 §12.2.1.2).
-            if !is_handled && is_checking && matches!(message.status(), 408 | 481) {
-                call.handle_input(Input::MediaTimedOut, cx.now);
-            }
-        }
-        Method::Ack
-        | Method::Bye
-        | Method::Cancel
-        | Method::Prack
-        | Method::Info
-        | Method::Register
-        | Method::Subscribe
-        | Method::Unserved(_)
-        | Method::Unknown(_) => return,
+    if method != Method::Options {
+        return dispatch(call, method, Ok(&message), cx);
+    }
+    let is_handled = failover::handle_probe(call, &message, cx);
+    // Every status shows that the peer is there, except these two, which end a dialog (RFC 3261 §12.2.1.2).
+    if !is_handled && is_checking && matches!(message.status(), 408 | 481) {
+        call.handle_input(Input::MediaTimedOut, cx.now);
     }
     call.drive(cx);
 }
@@ -81,13 +63,34 @@ pub(super) fn handle_failure(
     if let Some(dialog) = call.side.dialog() {
         dialog.renew_lookup();
     }
+    dispatch(call, method, Err(failure), cx);
+}
+
+fn dispatch(
+    call: &mut LiveCall,
+    method: Method<'_>,
+    outcome: Result<&Message, Failure>,
+    cx: &mut CallContext<'_>,
+) {
     match method {
-        Method::Refer => transfer::handle_input(call, TransferInput::Unanswered, cx),
+        Method::Refer => {
+            let input = outcome.map_or(TransferInput::Unanswered, |response| {
+                TransferInput::Response(response.status(), headers::text(response.reason()))
+            });
+            transfer::handle_input(call, input, cx);
+        }
         Method::Update | Method::Invite => {
-            let input = refresh_failed(&mut call.sip(), method, failure, cx.services, cx.now);
+            let input = match outcome {
+                Ok(response) => refreshed(&mut call.sip(), method, response, cx.services, cx.now),
+                Err(failure) => {
+                    refresh_failed(&mut call.sip(), method, failure, cx.services, cx.now)
+                }
+            };
             call.handle_inputs(input, cx.now);
         }
-        Method::Notify => transfer::handle_notify_response(call, None, cx),
+        Method::Notify => {
+            transfer::handle_notify_response(call, outcome.ok().map(Message::status), cx)
+        }
         // OPTIONS has a shorter timeout of its own, in `Liveness`.
         Method::Options
         | Method::Ack

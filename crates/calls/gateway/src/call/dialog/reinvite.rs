@@ -2,14 +2,13 @@
 
 use tandem_model::ReasonCode;
 use tandem_rtp_io::Media;
-use tandem_sip_proto::{ALLOW, Message, Method, Reply};
+use tandem_sip_proto::{Message, Method};
 
 use super::sender::Sender;
 use crate::call::{CallContext, Side, SipSession};
 use crate::services::Services;
-use crate::sip::SUPPORTED;
 use crate::sip::offer::{accept_offer, reason_of};
-use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::request::{IncomingRequest, Refused, session_reply};
 
 /// Handles a re-INVITE or UPDATE with a new offer (RFC 3264 §8): hold, resume, another address or codec. A re-INVITE
 /// without an offer gets ours. Returns whether the request was accepted.
@@ -31,16 +30,8 @@ pub(super) fn handle(
             return false;
         }
     };
-    let mut reply = Reply::new(200)
-        .header("Contact", &accepted.contact)
-        .header("Allow", ALLOW)
-        .header("Supported", SUPPORTED);
-    for (name, value) in &accepted.timer {
-        reply = reply.header(name, value);
-    }
-    if let Some(description) = &accepted.description {
-        reply = reply.body("application/sdp", description.as_bytes());
-    }
+    let description = accepted.description.as_deref();
+    let reply = session_reply(&accepted.contact, &accepted.timer, description);
     cx.endpoint.respond(request.tx, &reply, cx.now);
     true
 }

@@ -4,15 +4,14 @@
 use std::net::IpAddr;
 
 use tandem_model::{CallId, ReasonCode};
-use tandem_sip_proto::{Method, Reply};
+use tandem_sip_proto::Method;
 
-use crate::auth::{CredentialCheck, TrunkCredentials};
+use crate::auth::CredentialCheck;
 use crate::call::authority::Claimant;
 use crate::call::options::CallProfile;
 use crate::call::peer::CallPeer;
 use crate::call::{CallContext, Side, authority};
 use crate::services::Services;
-use crate::sip::headers;
 use crate::sip::request::{IncomingRequest, Refused};
 
 /// The sender of a request that has the tags of a call.
@@ -97,8 +96,8 @@ impl<'a> Sender<'a> {
             cx.edge,
         ) {
             CredentialCheck::Valid => return true,
-            CredentialCheck::Missing => challenge(request, &expected, false, cx),
-            CredentialCheck::Stale => challenge(request, &expected, true, cx),
+            CredentialCheck::Missing => authority::challenge(request, None, &expected, false, cx),
+            CredentialCheck::Stale => authority::challenge(request, None, &expected, true, cx),
             CredentialCheck::Wrong => refuse_foreign(call.id, request, cx),
         }
         false
@@ -109,24 +108,4 @@ fn refuse_foreign(call: &CallId, request: IncomingRequest<'_>, cx: &mut CallCont
     cx.services.notice(call, ReasonCode::ForeignRequest);
     let refused = Refused::new(403, ReasonCode::ForeignRequest);
     request.refuse_in_call(call, &refused, cx.endpoint, cx.now);
-}
-
-fn challenge(
-    request: IncomingRequest<'_>,
-    expected: &TrunkCredentials,
-    is_stale: bool,
-    cx: &mut CallContext<'_>,
-) {
-    let challenges = cx
-        .auth
-        .challenges(expected, request.message, request.flow, is_stale, cx.edge);
-    let mut reply = Reply::new(407).reason("Unauthorized");
-    for challenge in &challenges {
-        reply = reply.header("Proxy-Authenticate", challenge);
-    }
-    let why = headers::reason(407, ReasonCode::StaleProof);
-    if is_stale {
-        reply = reply.header("Reason", &why);
-    }
-    cx.endpoint.respond(request.tx, &reply, cx.now);
 }

@@ -70,8 +70,7 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
 /// it than for a lost call. The bridge, which makes the two end together, stays: this call may go on at another
 /// gateway.
 fn step_out_of_bridge(call: &mut SipSession<'_>, services: &Services) {
-    let record = services.plane.calls().get(call.id);
-    let room = record.and_then(|record| record.room);
+    let room = services.room_of(call.id);
     let attributes = call.participant.attributes(services);
     if let Some(bridge) = room.and_then(|room| RoomBridge::of(&room, &attributes, call.id)) {
         call.failover.bridge = Some(Box::new(bridge));

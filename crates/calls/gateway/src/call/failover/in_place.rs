@@ -95,31 +95,6 @@ impl InPlace {
     }
 }
 
-/// The effect of the final response to its re-INVITE on a call at its former port.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Sequel {
-    KeepFormerStream,
-    /// The take-over repeats the re-INVITE, and audio may still come meanwhile.
-    AwaitRepetition,
-    /// The peer has hung up while no process was running, and the call is in its room already.
-    HangUp,
-    /// The same, but the take-over is still pending, and ends the call.
-    LeaveToTakeOver,
-}
-
-impl Sequel {
-    /// `has_entered` if the take-over is complete.
-    pub(super) fn of(status: u16, has_entered: bool) -> Self {
-        match status {
-            481 if has_entered => Self::HangUp,
-            481 => Self::LeaveToTakeOver,
-            491 | 500 | 503 if !has_entered => Self::AwaitRepetition,
-            // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1).
-            _ => Self::KeepFormerStream,
-        }
-    }
-}
-
 /// Makes the former stream the agreed one, unless there is a newer one. That completes the take-over.
 pub(super) fn keep_former_stream(call: &mut SipSession<'_>, services: &Services, now: Instant) {
     if let Some(in_place) = &mut call.failover.in_place

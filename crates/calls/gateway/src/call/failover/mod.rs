@@ -45,14 +45,14 @@ use tandem_failover_io::{Advice, EndGuard, MovedAudio, Ownership};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::{Restrictions, SavedRoom};
 use tandem_rtp_proto::Trust;
-use tandem_sip_proto::{DialogClient, Endpoint, Message};
+use tandem_sip_proto::{Endpoint, Message};
 
 use self::address_check::AddressCheck;
 use self::arrival::Arrival;
 use self::audio::PeerMedia;
 use self::copy::{CopyState, SaveQueue};
 use self::dialog_owner::DialogOwner;
-use self::in_place::{InPlace, Sequel};
+use self::in_place::InPlace;
 use self::lease::{Lease, Suspension};
 use self::resume::TakeOver;
 pub(crate) use self::resume::end_on_order;
@@ -319,32 +319,6 @@ impl CallFailover {
         }
     }
 
-    /// Handles a request that the peer has sent over a new connection. Our re-INVITE may be stuck on the way to its
-    /// former one, and must not cause a 491. It is repeated a moment later, unless the request brings an offer.
-    ///
-    /// Returns whether [`LiveCall::drive`] must follow.
-    pub(super) fn peer_reconnected(
-        &mut self,
-        call: &CallId,
-        requests: &mut DialogClient,
-        media: &mut CallMedia,
-        services: &Services,
-        now: Instant,
-    ) -> bool {
-        if self.is_resuming() {
-            tracing::debug!(%call, "the peer of a call that is taken over has connected");
-            resume::abandon_invite(requests, media);
-            self.reinvite_failed(media, services, now);
-            return true;
-        }
-        // The call goes on at its former port, and does not need its re-INVITE.
-        if self.in_place.take().is_some() {
-            resume::abandon_invite(requests, media);
-            self.peer_media.handle_outcome(false, media, services, now);
-        }
-        false
-    }
-
     /// Another peer has replaced the call's own, and has been told the present port.
     pub(super) fn peer_replaced(
         &mut self,
@@ -431,6 +405,30 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     }
 }
 
+/// Handles a request that the peer has sent over a new connection. Our re-INVITE may be stuck on the way to its
+/// former one, and must not cause a 491. It is repeated a moment later, unless the request brings an offer.
+///
+/// Returns whether [`LiveCall::drive`] must follow.
+pub(super) fn peer_reconnected(
+    call: &mut SipSession<'_>,
+    services: &Services,
+    now: Instant,
+) -> bool {
+    if call.failover.is_resuming() {
+        tracing::debug!(call = %call.id, "the peer of a call that is taken over has connected");
+        resume::abandon_invite(call.requests, call.media);
+        call.failover.reinvite_failed(call.media, services, now);
+        return true;
+    }
+    // The call goes on at its former port, and does not need its re-INVITE.
+    if call.failover.in_place.take().is_some() {
+        resume::abandon_invite(call.requests, call.media);
+        let peer_media = &mut call.failover.peer_media;
+        peer_media.handle_outcome(false, call.media, services, now);
+    }
+    false
+}
+
 /// Handles a new source of the peer's audio, which completes the take-over of a call at its former port. Returns
 /// whether [`LiveCall::drive`] must follow.
 pub(super) fn handle_source(
@@ -503,18 +501,19 @@ pub(super) fn handle_response(
         }
         // The peer's audio is usually faster than its response, and has completed the take-over.
         let has_entered = !call.failover.is_resuming();
-        let sequel = Sequel::of(response.status(), has_entered);
-        if sequel == Sequel::KeepFormerStream {
-            in_place::keep_former_stream(call, services, now);
-        }
-        if sequel != Sequel::AwaitRepetition {
+        // Otherwise the take-over repeats the re-INVITE, and audio may still come meanwhile.
+        if has_entered || !matches!(response.status(), 491 | 500 | 503) {
+            // After a failed re-INVITE the session stays as it was (RFC 3261 §14.1), unless the peer has hung up.
+            if response.status() != 481 {
+                in_place::keep_former_stream(call, services, now);
+            }
             call.failover.in_place = None;
         }
-        if sequel == Sequel::HangUp {
-            return ReinviteOutcome::PeerGone;
-        }
-        if has_entered {
-            return ReinviteOutcome::Handled;
+        match response.status() {
+            // The pending take-over handles the response, and ends the call after a 481.
+            _ if !has_entered => {}
+            481 => return ReinviteOutcome::PeerGone,
+            _ => return ReinviteOutcome::Handled,
         }
     }
     if let Some(arrival) = &mut call.failover.arrival

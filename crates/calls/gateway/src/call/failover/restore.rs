@@ -23,7 +23,9 @@ use super::resume::TakeOver;
 use super::{CallFailover, arrival, fence, floating, resume};
 use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
-use crate::call::{CallContext, Inbound, LiveCall, RestoredCall, Side, beep};
+use crate::call::session_timer::SessionRefresh;
+use crate::call::spans::CallSpans;
+use crate::call::{CallContext, Inbound, LiveCall, NewCall, Side, beep};
 use crate::command::Restoration;
 use crate::failover::resumer::abandon;
 use crate::saved_call::{SavedCall, last_carried};
@@ -119,18 +121,22 @@ fn rebuild(mut saved: SavedCall, flow: Flow, restoration: Restoration, cx: &mut 
         CopyState::inherited()
     };
     let began = saved.began(cx.now);
-    let call = RestoredCall {
+    let call = NewCall {
+        id: id.clone(),
         state_machine: side.active_state_machine(began + saved.max_duration, flow, cx),
         side,
         flow,
+        info: std::mem::take(&mut saved.info),
         media: CallMedia::restore(&saved, port, flow),
-        failover: CallFailover::restore(&mut saved, copy, peer_media, take_over),
+        session: SessionRefresh::default(),
         began,
+        spans: CallSpans::restore(&saved.record),
     };
+    let failover = CallFailover::restore(&mut saved, copy, peer_media, take_over);
     let node = cx.node();
     let slot = cx
         .calls
-        .insert(|slot| LiveCall::restore(slot, call, &mut saved, node));
+        .insert(|slot| LiveCall::restore(slot, call, failover, &mut saved, node));
     let is_reported = matches!(restoration, Restoration::Reported);
     if !is_reported {
         cx.services.plane.calls().resume(saved.record);

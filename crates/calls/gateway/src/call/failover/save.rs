@@ -54,10 +54,8 @@ pub(super) fn save_change(
     change: CallChange,
     cx: &mut CallContext<'_>,
 ) -> SaveOutcome {
-    let slot = cx.calls.slot_of(id.as_str());
-    let outcome =
-        slot.and_then(|slot| cx.try_with_call(slot, |call, cx| save_if_changed(call, change, cx)));
-    outcome.unwrap_or_else(|| outcome_of_ended(id, cx))
+    cx.try_with_call_by_id(id, |call, cx| save_if_changed(call, change, cx))
+        .unwrap_or_else(|| outcome_of_ended(id, cx))
 }
 
 fn outcome_of_ended(id: &CallId, cx: &CallContext<'_>) -> SaveOutcome {

@@ -99,12 +99,7 @@ pub(super) fn keep(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> bool 
 }
 
 fn is_worth_keeping(call: &SipSession<'_>, cx: &CallContext<'_>) -> bool {
-    let room = cx
-        .services
-        .plane
-        .calls()
-        .get(call.id)
-        .and_then(|record| record.room);
+    let room = cx.services.room_of(call.id);
     is_floating(call.media, cx.config) && call.is_answered
         && call.participant.id().is_some()
         // Nobody displaces a participant of the echo room.

@@ -41,7 +41,7 @@ use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::{CallSpans, note_decision};
-use crate::call::{CallContext, Inbound, NewCall, Side};
+use crate::call::{CallContext, Inbound, NewCall, Side, authority};
 use crate::call_info::CallInfo;
 use crate::config::GatewayConfig;
 use crate::edge::call_shares::{Admission, Load, ShareRequest, TrustLevel};
@@ -50,7 +50,7 @@ use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
 use crate::sip::offer::{accept_invite, inbound_media, is_from_firefox};
 use crate::sip::remote_headers::RemoteHeaders;
-use crate::sip::request::{IncomingRequest, Refused};
+use crate::sip::request::{IncomingRequest, Refused, with_fields};
 use crate::sip::{evidence, headers};
 use crate::slot::Slot;
 use crate::stats::count_attempt;
@@ -114,7 +114,7 @@ fn refuse_unreadable(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
         tx: invite.tx,
         invite: invite.message,
         flow: invite.flow,
-        id: cx.new_call_id(ProjectId::DEFAULT),
+        id: cx.node().new_call_id(ProjectId::DEFAULT),
         is_project_provisional: false,
         info: contain_panic(|| CallInfo::of_invite(invite.message)).unwrap_or_default(),
         began: cx.now,
@@ -188,7 +188,7 @@ impl<'a> Intake<'a> {
         // All later steps, the record and a gateway that takes the call over see only these numbers.
         info.caller = recipient.numbers.caller.into();
         info.called = recipient.numbers.called.into();
-        let id = cx.new_call_id(recipient.project);
+        let id = cx.node().new_call_id(recipient.project);
         tracing::debug!(
             call = %id,
             transport = invite.flow.transport.as_str(),
@@ -278,22 +278,12 @@ impl Intake<'_> {
                 CredentialCheck::Stale => true,
             };
         tracing::debug!(call = %self.id, is_stale, "an INVITE is challenged");
-        let challenges = cx
-            .auth
-            .challenges(expected, self.invite, self.flow, is_stale, cx.edge);
-        let mut reply = Reply::new(407)
-            .reason("Unauthorized")
-            .to_tag(self.id.as_str());
-        for challenge in &challenges {
-            reply = reply.header("Proxy-Authenticate", challenge);
-        }
-        let why = headers::reason(407, ReasonCode::StaleProof);
         if is_stale {
-            reply = reply.header("Reason", &why);
             let call_id = self.invite.call_id().unwrap_or_default();
             cx.stale_credentials.remember(call_id);
         }
-        cx.endpoint.respond(self.tx, &reply, cx.now);
+        let tag = Some(self.id.as_str());
+        authority::challenge(self.request(), tag, expected, is_stale, cx);
         false
     }
 
@@ -685,12 +675,10 @@ impl Intake<'_> {
         }
         self.remember_refused(decision, refused, cx);
         let reason = headers::reason(refused.status, refused.reason);
-        let mut reply = Reply::new(refused.status)
+        let reply = Reply::new(refused.status)
             .to_tag(self.id.as_str())
             .header("Reason", &reason);
-        for (name, value) in &refused.fields {
-            reply = reply.header(name, value);
-        }
+        let reply = with_fields(reply, &refused.fields);
         cx.endpoint.respond(self.tx, &reply, cx.now);
     }
 }

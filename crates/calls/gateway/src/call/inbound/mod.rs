@@ -11,7 +11,7 @@ use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
 use tandem_dispatch::{BuiltInRule, PinInput, Verdict};
 use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode, attribute};
-use tandem_sip_proto::{ALLOW, Dialog, Flow, Reply, Transport};
+use tandem_sip_proto::{Dialog, Flow, Reply, Transport};
 use tandem_telemetry::spans;
 
 use self::routing::CallRouting;
@@ -22,8 +22,8 @@ use super::spans::note_decision;
 use super::{CallContext, Inbound, LiveCall, Side};
 use crate::record;
 use crate::saved_call::SavedCall;
-use crate::sip::request::{IncomingRequest, Refused};
-use crate::sip::{SUPPORTED, headers};
+use crate::sip::headers;
+use crate::sip::request::{IncomingRequest, Refused, session_reply, with_fields};
 
 impl Inbound {
     /// The state of a call that another process has answered, with its trunk and rule as they are now. `None` if its
@@ -127,18 +127,8 @@ impl LiveCall {
         let tag = self.side.local_tag();
         let contact = self.side.contact(self.peer.flow());
         let described = self.media.first_description();
-        let mut reply = Reply::new(200)
-            .to_tag(&tag)
-            .header("Contact", &contact)
-            .header("Allow", ALLOW)
-            .header("Supported", SUPPORTED)
-            .body("application/sdp", described.as_bytes());
-        for (name, value) in &timer {
-            reply = reply.header(name, value);
-        }
-        for (name, value) in &fields {
-            reply = reply.header(name, value);
-        }
+        let reply = session_reply(&contact, &timer, Some(&described)).to_tag(&tag);
+        let mut reply = with_fields(reply, &fields);
         // The source may be forged, and its victim would get every retransmission.
         if self.peer.flow().transport == Transport::Udp && !self.profile().is_admitted() {
             reply = reply.repeated_rarely();
@@ -167,10 +157,7 @@ impl LiveCall {
         let fields = self.closing_fields(cx.services);
         let fields = headers::with_reason(fields, headers::reason(status, reason));
         let tag = self.side.local_tag();
-        let mut reply = Reply::new(status).to_tag(&tag);
-        for (name, value) in &fields {
-            reply = reply.header(name, value);
-        }
+        let reply = with_fields(Reply::new(status).to_tag(&tag), &fields);
         cx.endpoint.respond(invite, &reply, cx.now);
         self.final_status = status;
     }

@@ -259,10 +259,8 @@ impl CallMedia {
     /// Starts the leg with the stream that the call had in an earlier process. That is not yet the agreed stream, because
     /// the peer may have hung up since.
     pub(super) fn expect(&self, former: AudioStream, flow: Flow, services: &Services) {
-        self.with_leg(services, |media, leg| {
-            media.update(leg, self.reachable(former, flow, services));
-            media.start(leg);
-        });
+        self.update_leg(former, flow, services);
+        self.with_leg(services, Media::start);
     }
 
     /// Acts on the leg, if it is open.
@@ -270,6 +268,13 @@ impl CallMedia {
         if let Some(leg) = self.leg {
             act(&services.media, leg);
         }
+    }
+
+    /// Gives the leg this stream, with the addresses that its media is sent to.
+    fn update_leg(&self, stream: AudioStream, flow: Flow, services: &Services) {
+        self.with_leg(services, |media, leg| {
+            media.update(leg, self.reachable(stream, flow, services))
+        });
     }
 
     /// Plays the built-in prompt, unless `[sounds]` has its name.
@@ -287,35 +292,36 @@ impl CallMedia {
         });
     }
 
+    /// Plays this ringback to the peer or into the room; `None` stops it.
+    pub(super) fn set_ringback(&self, toward: Toward, tone: Option<Dialtone>, services: &Services) {
+        self.with_leg(services, |media, leg| {
+            media.signal(leg, toward, tone.map(ringback))
+        });
+    }
+
     /// Plays early media of the callee's side into the room in place of our ringback.
     pub(super) fn start_early(&self, services: &Services) {
-        self.with_leg(services, |media, leg| {
-            media.signal(leg, Toward::Room, None);
-            media.start_early(leg);
-        });
+        self.set_ringback(Toward::Room, None, services);
+        self.with_leg(services, Media::start_early);
     }
 
     /// Plays ringback into the room if the callee has announced early media, but has sent none (RFC 3960 §3.2).
     pub(super) fn resume_ringback(&self, tone: Dialtone, services: &Services) {
         if self.stream.is_some() && !self.has_early_media {
-            self.with_leg(services, |media, leg| {
-                media.signal(leg, Toward::Room, Some(ringback(tone)));
-            });
+            self.set_ringback(Toward::Room, Some(tone), services);
         }
     }
 
     /// Notes that media of a callee has arrived before its answer, which ends our ringback.
     pub(super) fn note_early_arrival(&mut self, services: &Services) {
         self.has_early_media = true;
-        self.with_leg(services, |media, leg| media.signal(leg, Toward::Room, None));
+        self.set_ringback(Toward::Room, None, services);
     }
 
     /// Ends our ringback, and connects a callee that has answered.
     pub(super) fn start_answered(&self, services: &Services) {
-        self.with_leg(services, |media, leg| {
-            media.signal(leg, Toward::Room, None);
-            media.start(leg);
-        });
+        self.set_ringback(Toward::Room, None, services);
+        self.with_leg(services, Media::start);
     }
 
     /// The peer has sent no media for this long. Returns the OPTIONS that asks whether it is still there, if one is due.
@@ -594,12 +600,8 @@ impl CallMedia {
         if self.stream.replace(stream) == Some(stream) {
             return false;
         }
-        if let Some(leg) = self.leg
-            && self.session.webrtc().is_none()
-        {
-            services
-                .media
-                .update(leg, self.reachable(stream, flow, services));
+        if self.session.webrtc().is_none() {
+            self.update_leg(stream, flow, services);
         }
         true
     }
@@ -665,10 +667,8 @@ impl CallMedia {
         if let Some(notice) = notice {
             services.notice(call, notice);
         }
-        if let (Some(leg), Some(stream)) = (self.leg, self.stream) {
-            services
-                .media
-                .update(leg, self.reachable(stream, flow, services));
+        if let Some(stream) = self.stream {
+            self.update_leg(stream, flow, services);
         }
     }
 
@@ -693,7 +693,7 @@ fn unspecified(ip: IpAddr) -> IpAddr {
 }
 
 /// The signal that the media engine plays for the tone of a request.
-pub(crate) fn ringback(tone: Dialtone) -> Signal {
+fn ringback(tone: Dialtone) -> Signal {
     Signal::Ringback(match tone {
         Dialtone::Etsi => Ringback::Etsi,
         Dialtone::Us => Ringback::Us,

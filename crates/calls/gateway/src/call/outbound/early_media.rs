@@ -8,21 +8,16 @@ use tandem_model::{Dialtone, attribute};
 use tandem_sip_proto::Flow;
 
 use super::Outbound;
-use crate::call::Side;
 use crate::call::media::CallMedia;
-use crate::call::room::RoomParticipant;
+use crate::call::{Side, SipSession};
 use crate::call_info::CallInfo;
 use crate::services::Services;
 
 /// Has the room tell the caller that early media has begun.
-pub(in crate::call) fn begin(
-    side: &Side,
-    info: &CallInfo,
-    participant: &mut RoomParticipant,
-    services: &Services,
-) {
-    if let Some(bridge) = future_bridge(side, info) {
-        participant.set_attributes(&[(attribute::EARLY_MEDIA_FOR, bridge)], services);
+pub(in crate::call) fn begin(call: &mut SipSession<'_>, services: &Services) {
+    if let Some(bridge) = future_bridge(call.side, call.info) {
+        call.participant
+            .set_attributes(&[(attribute::EARLY_MEDIA_FOR, bridge)], services);
     }
 }
 
@@ -54,24 +49,17 @@ pub(in crate::call) fn handle_arrival(side: &Side, media: &mut CallMedia, servic
 }
 
 /// Puts a callee that has answered into the bridge of its caller.
-pub(in crate::call) fn end(
-    side: &Side,
-    info: &CallInfo,
-    participant: &mut RoomParticipant,
-    services: &Services,
-) {
-    if let Some(bridge) = future_bridge(side, info) {
+pub(in crate::call) fn end(call: &mut SipSession<'_>, services: &Services) {
+    if let Some(bridge) = future_bridge(call.side, call.info) {
         let changes = [
             (attribute::EARLY_MEDIA_FOR, ""),
             (attribute::BRIDGE_ID, bridge),
         ];
-        participant.set_attributes(&changes, services);
+        call.participant.set_attributes(&changes, services);
     }
 }
 
 fn future_bridge<'a>(side: &Side, info: &'a CallInfo) -> Option<&'a str> {
-    match side {
-        Side::Outbound(outbound) if outbound.request.rings_in_room() => info.bridge.as_deref(),
-        Side::Outbound(_) | Side::Inbound(_) => None,
-    }
+    let rings_in_room = side.request()?.rings_in_room();
+    info.bridge.as_deref().filter(|_| rings_in_room)
 }

@@ -239,12 +239,10 @@ impl Outbound {
     pub(super) fn end(&mut self, reason: ReasonCode) {
         self.stage = Stage::Over;
         self.attempt = None;
-        let why = self.failure.take().unwrap_or_else(|| CallFailed {
-            forward_to: None,
-            sip_status: None,
-            sip_phrase: "".into(),
-            reason,
-        });
+        let why = self
+            .failure
+            .take()
+            .unwrap_or_else(|| CallFailed::without_status(reason));
         self.requester.report_failed(why);
     }
 

@@ -11,7 +11,7 @@ use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
 use tandem_model::{
     BranchRole, DispatchRuleId, ParticipantSid, ReasonCode, Residency, StatusEvent, TrunkId,
 };
-use tandem_outbound::OutboundRequest;
+use tandem_outbound::{NotTaken, OutboundRequest};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{NoPort, Toward};
 use tandem_rtp_proto::sdp::Session;
@@ -25,7 +25,7 @@ use super::attempts::TrunkAttempt;
 use super::offers::{OfferedSessions, Offers};
 use super::redirect::Redirects;
 use super::{Outbound, Stage};
-use crate::call::media::{CallMedia, ringback, trace};
+use crate::call::media::{CallMedia, trace};
 use crate::call::session_timer::SessionRefresh;
 use crate::call::spans::CallSpans;
 use crate::call::{CallContext, LiveCall, NewCall, Side, authority};
@@ -76,7 +76,7 @@ fn place(mut order: CallOrder, cx: &mut CallContext<'_>) {
         .prefer_up(trunk, &mut order.targets, cx.now);
     match prepare(&mut order, cx) {
         Ok(prepared) => start(order, prepared, cx),
-        Err((reason, text)) => {
+        Err(NotTaken { reason, text }) => {
             tracing::debug!(call = %order.request.call, %reason, "an outbound call cannot begin");
             order.requester.report_refused(reason, text);
             if let Some(referral) = order.referral {
@@ -148,37 +148,32 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
 }
 
 /// Checks that this gateway may take a call, and returns its regions.
-fn admit(
-    request: &OutboundRequest,
-    cx: &CallContext<'_>,
-) -> Result<Residency, (ReasonCode, String)> {
+fn admit(request: &OutboundRequest, cx: &CallContext<'_>) -> Result<Residency, NotTaken> {
     // The `Gateways` reasons let the requester try another gateway, which is safe until the INVITE is sent.
     if cx.is_draining {
-        return Err((
-            ReasonCode::GatewaysDraining,
-            "the gateway is shutting down".to_owned(),
-        ));
+        let text = "the gateway is shutting down";
+        return Err(NotTaken::new(ReasonCode::GatewaysDraining, text));
     }
     if cx.overload().is_some() && !request.is_emergency {
         let text = "the gateway has reached its limit of calls or of load";
-        return Err((ReasonCode::GatewaysFull, text.to_owned()));
+        return Err(NotTaken::new(ReasonCode::GatewaysFull, text));
     }
     // The address may have left since the heartbeat by which this gateway was chosen.
     if let Some(ip) = request.source_ip()
         && !cx.services.nodes.can_send_from(Some(ip))
     {
         let text = format!("the gateway does not have the trunk's source_ip {ip}");
-        return Err((ReasonCode::SourceIpUnavailable, text));
+        return Err(NotTaken::new(ReasonCode::SourceIpUnavailable, text));
     }
     cx.location().admit_outbound(request).map_err(|breach| {
         tracing::debug!(call = %request.call, %breach, "an outbound call cannot stay within its regions");
-        (ReasonCode::OutsideRegions, breach.to_string())
+        NotTaken::new(ReasonCode::OutsideRegions, breach.to_string())
     })
 }
 
 /// Drops the targets that the call's project must not reach. A refusal is recorded.
-fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), (ReasonCode, String)> {
-    let refer = order.referral.as_ref().map(ReferTarget::request);
+fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), NotTaken> {
+    let refer = order.referral.as_ref().map(|one| &one.refer_request);
     let is_own = |flow: &Flow| {
         cx.endpoint
             .refused_networks()
@@ -195,30 +190,25 @@ fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), (Rea
         .guard
         .admit_call(&mut order.request, refer, &mut order.targets)
         .inspect_err(|denied| toll::record_refusal(&cx.services.plane, &order.request, denied))
-        .map_err(|denied| (denied.reason, denied.text))
+        .map_err(NotTaken::from)
 }
 
 /// Admits a call, reserves an RTP port, and builds the offer and the INVITE.
-fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (ReasonCode, String)> {
+fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, NotTaken> {
     let culprit = culprit(order, &order.request.owner.key);
     if cx.shared.panics().is_throttled(culprit, cx.now) && !order.request.is_emergency {
         let reason = ReasonCode::PanicLimit;
-        return Err((reason, reason.cause().to_owned()));
+        return Err(NotTaken::new(reason, reason.cause()));
     }
     order.request.residency = admit(&order.request, cx)?;
     admit_targets(order, cx)?;
     let request = &order.request;
     let referral = order.referral.as_ref();
-    let unresolved = || {
-        (
-            ReasonCode::TrunkUnresolved,
-            "the trunk has no address".to_owned(),
-        )
-    };
+    let unresolved = || NotTaken::new(ReasonCode::TrunkUnresolved, "the trunk has no address");
     let flow = *order.targets.first().ok_or_else(unresolved)?;
     let sip_call_id = format!("{:032x}", rand::random::<u128>());
     let (bind, advertised) = cx.config.media_ips(flow);
-    let full = |error: NoPort| (ReasonCode::GatewaysFull, error.to_string());
+    let full = |error: NoPort| NotTaken::new(ReasonCode::GatewaysFull, error.to_string());
     let in_emergency = request
         .owner
         .account
@@ -234,15 +224,14 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, (Rea
             cx.services,
             cx.now,
         )
-        .map_err(|shortage| (ReasonCode::GatewaysFull, shortage.text().to_owned()))?;
+        .map_err(|shortage| NotTaken::new(ReasonCode::GatewaysFull, shortage.text()))?;
     let reservation = cx.services.media.reserve(bind, advertised).map_err(full)?;
     let local = reservation.address();
     let (session, offered, uac) = invite(request, referral, flow, local, sip_call_id.clone(), cx)?;
-    let replaced =
-        referral.and_then(|referral| authority::replaced_call(referral.request(), cx.services));
+    let replaced = referral
+        .and_then(|referral| authority::replaced_call(&referral.refer_request, cx.services));
     // Last, so that a call that fails above does not count for any quota.
-    toll::admit_outbound(cx.services, request, replaced.is_some())
-        .map_err(|denied| (denied.reason, denied.text))?;
+    toll::admit_outbound(cx.services, request, replaced.is_some())?;
     // The operator has chosen the address of the trunk.
     let media = CallMedia::new(
         request.call.project(),
@@ -269,10 +258,10 @@ pub(super) fn invite(
     local: SocketAddr,
     call_id: String,
     cx: &CallContext<'_>,
-) -> Result<(Session, OfferedSessions, Uac), (ReasonCode, String)> {
+) -> Result<(Session, OfferedSessions, Uac), NotTaken> {
     let trunk = &request.dial.trunk;
     let offers = Offers::new(request, flow.transport, local)
-        .map_err(|error| (reason_of(&error), error.to_string()))?;
+        .map_err(|error| NotTaken::new(reason_of(&error), error.to_string()))?;
     let session = cx.config.session_interval;
     let host = cx.config.host_name(trunk.options.as_deref(), flow);
     let tag = cx.services.tags().of(request.call.as_str());
@@ -295,7 +284,7 @@ pub(super) fn invite(
     }
     let login = outbound_login(request, cx.services.plane.vault());
     let policy = UacPolicy {
-        login: login.map_err(|text| (ReasonCode::TrunkAuthFailed, text))?,
+        login: login.map_err(|text| NotTaken::new(ReasonCode::TrunkAuthFailed, text))?,
         // The state machine of the call enforces the ringing timeout.
         ringing: cx.config.max_duration,
         redirections: cx.config.redirects.most,
@@ -305,7 +294,7 @@ pub(super) fn invite(
     };
     // The call has no slot yet, so `send_invite` sets the token.
     let mut uac = Uac::new(invitation, policy, 0, rand::random())
-        .map_err(|error| (ReasonCode::ProtocolError, error.to_string()))?
+        .map_err(|error| NotTaken::new(ReasonCode::ProtocolError, error.to_string()))?
         .with_further_offers(offers.further);
     if request.is_emergency
         && let Some(content) = evidence::emergency_content(&request.dial.origin.evidence)
@@ -386,9 +375,7 @@ impl Outbound {
             return;
         };
         if let Some(tone) = self.request.participant.dialtone {
-            media.with_leg(services, |media, leg| {
-                media.signal(leg, Toward::Room, Some(ringback(tone)))
-            });
+            media.set_ringback(Toward::Room, Some(tone), services);
         }
         uac.place(Token::Call(slot).pack(), targets, endpoint, now);
         self.stage = Stage::Calling(uac);

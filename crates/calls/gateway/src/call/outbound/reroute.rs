@@ -126,7 +126,7 @@ fn send_invite(
     let sip_call_id = headers::text(call.side.sip_call_id());
     let (session, offered, uac) =
         placing::invite(request, None, flow, local, sip_call_id.into(), cx)
-            .map_err(|(reason, _)| reason)?;
+            .map_err(|refusal| refusal.reason)?;
     toll::admit_attempt(cx.services, request).map_err(|denied| denied.reason)?;
     tracing::debug!(call = %call.id, trunk = ?request.dial.trunk_id, "a call goes on to its next trunk");
     if let Some(reservation) = new_port {

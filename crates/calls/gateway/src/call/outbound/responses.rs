@@ -15,10 +15,8 @@ use tandem_sip_proto::{
 
 use super::{Outbound, Stage, early_media};
 use crate::call::node::LocalNode;
-use crate::call::room::RoomParticipant;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side, SipSession};
-use crate::call_info::CallInfo;
 use crate::command::ReferOutcome;
 use crate::record::steps;
 use crate::services::Services;
@@ -184,7 +182,7 @@ fn apply_progress(call: &mut SipSession<'_>, message: &Message, services: &Servi
         .profile()
         .header_filter(services)
         .attributes(message, None);
-    add_attributes(&known, call.participant, call.info, services);
+    add_attributes(call, &known, services);
     inputs
 }
 
@@ -228,7 +226,7 @@ fn apply_answer(
     }
     call.peer
         .begin_dialog(call.side.dialog(), call.info, call.id.project());
-    add_attributes(&made, call.participant, call.info, services);
+    add_attributes(call, &made, services);
     let agreed = match message.session_description() {
         // A provisional response had the SDP answer.
         None => call.media.session().agreed().copied(),
@@ -247,21 +245,16 @@ fn apply_answer(
     Input::Answered
 }
 
-fn add_attributes(
-    made: &Attributes,
-    participant: &mut RoomParticipant,
-    info: &mut CallInfo,
-    services: &Services,
-) {
-    if !participant.exists() {
+fn add_attributes(call: &mut SipSession<'_>, made: &Attributes, services: &Services) {
+    if !call.participant.exists() {
         // A call that rings beside others may enter its room only after the answer, and takes these attributes then.
-        info.from_headers = made.clone().into_iter().collect();
+        call.info.from_headers = made.clone().into_iter().collect();
     }
     let made: Vec<(&str, &str)> = made
         .iter()
         .map(|(name, value)| (&**name, &**value))
         .collect();
     if !made.is_empty() {
-        participant.set_attributes(&made, services);
+        call.participant.set_attributes(&made, services);
     }
 }

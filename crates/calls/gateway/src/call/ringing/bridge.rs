@@ -10,8 +10,8 @@ use tandem_call::TransferredParty;
 use tandem_model::{CallId, attribute};
 use tandem_outbound::OutboundRequest;
 
-use crate::call::CallContext;
 use crate::call::room::RoomParticipant;
+use crate::call::{CallContext, SipSession};
 use crate::call_info::CallInfo;
 use crate::command::RingCommand;
 use crate::command::orders::RoomBridge;
@@ -76,17 +76,13 @@ pub(crate) fn join(
 }
 
 /// Takes an ended call out of its bridge. `is_referring` if a REFER of its peer has no outcome yet.
-pub(super) fn leave(
-    participant: &mut RoomParticipant,
-    info: &mut CallInfo,
-    is_referring: bool,
-    services: &Services,
-) {
+pub(super) fn leave(call: &mut SipSession<'_>, is_referring: bool, services: &Services) {
     // In a blind transfer, phones hang up before the target is in the room. The target takes their place.
     if is_referring {
-        participant.part(info, services);
-    } else if info.bridge.is_some() {
-        participant.set_attributes(&[(attribute::BRIDGE_ID, "")], services);
+        call.participant.part(call.info, services);
+    } else if call.info.bridge.is_some() {
+        call.participant
+            .set_attributes(&[(attribute::BRIDGE_ID, "")], services);
     }
-    info.bridge = None;
+    call.info.bridge = None;
 }

@@ -14,7 +14,7 @@ use tandem_usage::CallOwner;
 
 use super::bridge;
 use super::callees::Callees;
-use crate::call::media::{CallMedia, ringback};
+use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::script::{self, CallScript};
@@ -163,7 +163,7 @@ pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> I
     cx.ringing.rings.handle_dial_end(call.slot);
     super::carry_out(None, cx);
     set_ringback(&call.media, false, cx.services);
-    bridge::leave(&mut call.participant, &mut call.info, false, cx.services);
+    bridge::leave(&mut call.sip(), false, cx.services);
     call.participant
         .set_attributes(&[(attribute::OUTLASTS_BRIDGE, "")], cx.services);
     Input::SuspendWait(false)
@@ -186,8 +186,5 @@ pub(super) fn handle_outcome(
 }
 
 pub(in crate::call) fn set_ringback(media: &CallMedia, rings: bool, services: &Services) {
-    let signal = rings.then(|| ringback(Dialtone::Etsi));
-    media.with_leg(services, |media, leg| {
-        media.signal(leg, Toward::Peer, signal);
-    });
+    media.set_ringback(Toward::Peer, rings.then_some(Dialtone::Etsi), services);
 }

@@ -128,10 +128,7 @@ impl Callees<'_> {
     /// The policy of the call's rule, if it has a callback. The server of that may have chosen the TwiML, and gets no trunk that its
     /// rule does not name.
     fn routing_callback(&self) -> Option<&RoutingPolicy> {
-        let Side::Inbound(inbound) = self.call.side else {
-            return None;
-        };
-        let policy = inbound.rule.spec.attributes.routing_policy();
+        let policy = self.call.side.rule()?.spec.attributes.routing_policy();
         policy.filter(|policy| policy.url.is_some())
     }
 

@@ -116,18 +116,11 @@ impl Ringing {
         node: LocalNode<'_>,
     ) {
         tracing::debug!(call = %call.id, steps = steps.len(), "callees begin to ring");
-        let slot = call.slot.number();
+        let slot = call.slot;
         let sender = node.command_sender.clone();
         // The call's own span must not be entered: it would end with the ringing.
         let _ringing = spans::ring(call.span).entered();
-        let report = move |result| {
-            RingCommand::Outcome {
-                slot,
-                sequence,
-                result,
-            }
-            .post(&sender)
-        };
+        let report = move |result| RingCommand::Outcome(slot, sequence, result).post(&sender);
         let handle = node.services.ringer.ring(steps, &self.tasks, report);
         self.handles.insert(call.slot, handle);
     }
@@ -274,11 +267,7 @@ pub(crate) fn handle_command(command: RingCommand, cx: &mut CallContext<'_>) {
             });
         }
         RingCommand::LeaveBridge(bridge) => bridge::leave_from_outside(bridge, cx),
-        RingCommand::Outcome {
-            slot,
-            sequence,
-            result,
-        } => handle_outcome(Slot::of(slot), sequence, result, cx),
+        RingCommand::Outcome(slot, sequence, result) => handle_outcome(slot, sequence, result, cx),
     }
 }
 
@@ -409,12 +398,7 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         let stranded = call.referral.take_stranded_party(cx.now);
         let stranded = stranded.filter(|_| is_hangup_of_peer(reason));
         let is_referring = call.referral.is_pending() || stranded.is_some();
-        bridge::leave(
-            &mut call.participant,
-            &mut call.info,
-            is_referring,
-            cx.services,
-        );
+        bridge::leave(&mut call.sip(), is_referring, cx.services);
         if let Some(bridge) = call.failover.take_bridge() {
             bridge::leave_from_outside(bridge, cx);
         }

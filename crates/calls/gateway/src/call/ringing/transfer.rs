@@ -23,7 +23,7 @@ use tokio::sync::oneshot;
 
 use super::bridge;
 use super::callees::Callees;
-use crate::call::media::{CallMedia, ringback};
+use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::room::{RoomParticipant, move_room};
@@ -204,10 +204,7 @@ pub(in crate::call) fn take_order(
         .record_transfer(call.id, request.to.as_bytes(), None);
     cx.services
         .report_transfer(call.id, TransferStep::Initiated);
-    let ringback = request.dialtone.map(ringback);
-    media.with_leg(cx.services, |media, leg| {
-        media.signal(leg, Toward::Peer, ringback)
-    });
+    media.set_ringback(Toward::Peer, request.dialtone, cx.services);
     let transfer = Box::new(AccountTransfer { room, requester });
     super::start(call, callee, Purpose::Transfer(transfer), cx);
     None
@@ -257,9 +254,7 @@ impl AccountTransfer {
         call: &mut LiveCall,
         cx: &mut CallContext<'_>,
     ) {
-        call.media.with_leg(cx.services, |media, leg| {
-            media.signal(leg, Toward::Peer, None)
-        });
+        call.media.set_ringback(Toward::Peer, None, cx.services);
         let outcome = match result {
             Ok(phone) => move_to_phone(call, phone, self.room, cx),
             Err(None) => Err(TransferError::TimedOut),

@@ -5,7 +5,7 @@ use tandem_model::{CONFERENCE_ROOM_PREFIX, ConferenceRole, IdSuffix, RoomName};
 use super::move_room;
 use crate::call::options::CallProfile;
 use crate::call::script::conference;
-use crate::call::{CallContext, LiveCall, Side};
+use crate::call::{CallContext, LiveCall};
 
 /// The beginning of the name of the room that a call gets after its conference.
 const OWN_ROOM_PREFIX: &str = "call-";
@@ -66,15 +66,10 @@ fn room_name(
     call: CallProfile<'_>,
     cx: &CallContext<'_>,
 ) -> Option<RoomName> {
-    let key = match call.side {
-        Side::Inbound(inbound) if key.is_empty() => inbound
-            .rule
-            .spec
-            .options
-            .as_ref()
-            .map_or("", |options| &options.api_key),
-        Side::Inbound(_) | Side::Outbound(_) => key,
-    };
+    let of_rule = call.side.rule().and_then(|rule| rule.spec.options.as_ref());
+    let key = of_rule
+        .filter(|_| key.is_empty())
+        .map_or(key, |options| &options.api_key);
     let catalog = cx.services.plane.catalog_of(call.id.project());
     let is_limited = cx.config.own_calls_keys.contains(key)
         || catalog

@@ -60,10 +60,7 @@ pub(super) fn room_config(
     call: CallProfile<'_>,
     attributes: &Attributes,
 ) -> Option<Box<RoomConfig>> {
-    let Side::Inbound(inbound) = call.side else {
-        return None;
-    };
-    let mut config = inbound.rule.spec.room.config.clone()?;
+    let mut config = call.side.rule()?.spec.room.config.clone()?;
     // An agent has placed a call from this room before a restart. Requested again, it would place a second one.
     if attributes.contains_key(attribute::AGENT_DIALLED) {
         config.agents.clear();

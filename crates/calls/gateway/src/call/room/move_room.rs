@@ -43,12 +43,7 @@ pub(crate) fn on_request(
 /// Moves a call to the fallback room of its rule. Returns whether it has moved.
 pub(crate) fn to_fallback(call: &mut LiveCall, room: RoomName, cx: &mut CallContext<'_>) -> bool {
     let room = room.in_project(call.id.project());
-    let current = cx
-        .services
-        .plane
-        .calls()
-        .get(&call.id)
-        .and_then(|record| record.room);
+    let current = cx.services.room_of(&call.id);
     // A caller that entered its own room again would replace itself, and be hung up.
     current.is_some_and(|current| current != room) && to_room(call, room, cx).is_ok()
 }

@@ -170,10 +170,7 @@ fn parse<Request: DeserializeOwned + Default>(payload: &str) -> Result<Request, 
 fn invalid(message: &str) -> RpcError {
     /// LiveKit's limit for the message of an error, in bytes.
     const MAX_MESSAGE: usize = 256;
-    let mut end = message.len().min(MAX_MESSAGE);
-    while !message.is_char_boundary(end) {
-        end -= 1;
-    }
+    let end = message.floor_char_boundary(MAX_MESSAGE);
     RpcError::new(RpcError::APPLICATION_ERROR, &message[..end])
 }
 

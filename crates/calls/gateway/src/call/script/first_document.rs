@@ -3,12 +3,10 @@
 use tandem_model::{DispatchRuleId, VoicePolicy};
 use tandem_twiml::{Document, Target, Verb};
 
-use crate::call::Side;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::callbacks::PendingCallback;
 use crate::command::ScriptEvent;
-use crate::slot::Slot;
 
 /// The longest inline TwiML that is parsed on the SIP thread, in bytes. A task would cost that thread about as much.
 const MAX_SHORT_LEN: usize = 1 << 10;
@@ -27,7 +25,7 @@ pub(super) enum FirstDocument {
 }
 
 impl FirstDocument {
-    pub(super) fn read(call: CallProfile<'_>, slot: Slot, node: LocalNode<'_>) -> Self {
+    pub(super) fn read(call: CallProfile<'_>, node: LocalNode<'_>) -> Self {
         let text = match call.voice_policy() {
             Some(VoicePolicy {
                 twiml: Some(text), ..
@@ -42,6 +40,7 @@ impl FirstDocument {
             return Self::Ready(Some(Box::new(Document::clone(&document))));
         }
         tracing::debug!(call = %call.id, len = text.len(), "a task parses the inline TwiML of a call");
+        let slot = call.slot;
         let sender = node.command_sender.clone();
         let task = async move {
             let document = parse(&text);
@@ -73,12 +72,8 @@ impl FirstDocument {
 
 /// `None` if the document may be that of this call alone, as from a request or a routing callback.
 fn rule_with_document(call: CallProfile<'_>) -> Option<DispatchRuleId> {
-    match call.side {
-        Side::Inbound(inbound) if call.info.route_answer.is_empty() => {
-            Some(inbound.rule.id.clone())
-        }
-        Side::Inbound(_) | Side::Outbound(_) => None,
-    }
+    let rule = call.side.rule()?;
+    call.info.route_answer.is_empty().then(|| rule.id.clone())
 }
 
 /// `None` if the policy only asks for status callbacks.

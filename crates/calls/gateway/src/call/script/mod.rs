@@ -206,17 +206,12 @@ impl CallScript {
 
     /// The words that the call's timeline must not show.
     pub(super) fn words(&self, side: &Side) -> SpokenWords {
-        let inherited = || match side {
-            Side::Outbound(outbound)
-                if outbound
-                    .request()
-                    .participant
-                    .attributes
-                    .contains_key(attribute::AFTER_SPEECH) =>
-            {
-                SpokenWords::unknown()
-            }
-            Side::Inbound(_) | Side::Outbound(_) => SpokenWords::default(),
+        let inherited = || match side
+            .request()
+            .map(|request| &request.participant.attributes)
+        {
+            Some(own) if own.contains_key(attribute::AFTER_SPEECH) => SpokenWords::unknown(),
+            Some(_) | None => SpokenWords::default(),
         };
         self.words.get_or_init(inherited).clone()
     }
@@ -383,7 +378,7 @@ impl ScriptRunner<'_> {
             call, node, now, ..
         } = *self;
         if matches!(self.script.first, FirstDocument::Unread) {
-            self.script.first = FirstDocument::read(call, call.slot, node);
+            self.script.first = FirstDocument::read(call, node);
         }
         if !self.script.first.is_taken() {
             self.script.begin(call);

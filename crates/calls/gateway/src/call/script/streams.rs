@@ -62,14 +62,11 @@ pub(super) fn request(
     let [from, to] = fields::parties(call);
     Some(StreamRequest {
         spec,
-        room: services.plane.calls().get(call.id)?.room?,
+        room: services.room_of(call.id)?,
         residency: call.residency(),
         key: Some(key).filter(|key| !key.is_empty()),
         call: Some(StreamCall {
-            rule: match call.side {
-                Side::Inbound(inbound) => Some(inbound.rule.id.clone()),
-                Side::Outbound(_) => None,
-            },
+            rule: call.side.rule().map(|rule| rule.id.clone()),
             id: call.id.clone(),
             traceparent: call.traceparent(),
             leg,

@@ -8,10 +8,10 @@ use tandem_model::{CallId, attribute};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::ReferRequest;
 
+use crate::call::CallContext;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::ringing::{self, bridge, emergency};
-use crate::call::{CallContext, Side};
 use crate::command::ReferOutcome;
 use crate::command::orders::RoomBridge;
 use crate::slot::Slot;
@@ -61,10 +61,9 @@ impl PendingTransfers {
 
 /// The transfers that have led to a call.
 pub(super) fn transfers(call: CallProfile<'_>) -> u8 {
-    match call.side {
-        Side::Inbound(_) => 0,
-        Side::Outbound(outbound) => outbound.request().limits.transfers,
-    }
+    call.side
+        .request()
+        .map_or(0, |request| request.limits.transfers)
 }
 
 /// Rings the target of the call in the slot `referrer` as a branch, which any gateway may place.

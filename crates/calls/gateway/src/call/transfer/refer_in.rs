@@ -119,10 +119,7 @@ fn request_over_trunk(
     check_carrier(Some(&trunk.trunk.id), refer_request, catalog)?;
     let room = node
         .services
-        .plane
-        .calls()
-        .get(call.id)
-        .and_then(|record| record.room)
+        .room_of(call.id)
         .ok_or(Refused::new(603, ReasonCode::ReferRefused))?;
     let owner = call.call_owner();
     let here = own_uri_if_replacing(call.flow, refer_request, own, node.services);

@@ -15,7 +15,7 @@ use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reply};
 use tokio::sync::oneshot;
 
 use crate::call::authority::live_record;
-use crate::call::media::{CallMedia, ringback};
+use crate::call::media::CallMedia;
 use crate::command::orders::TransferOrder;
 use crate::record::steps::transfer_status;
 use crate::services::Services;
@@ -147,10 +147,7 @@ impl LiveTransfer {
     /// Starts or stops ringback for the peer, if the request wants ringback.
     fn set_ringback(&self, rings: bool, media: &CallMedia, services: &Services) {
         if let Some(tone) = self.request.dialtone {
-            let signal = rings.then_some(ringback(tone));
-            media.with_leg(services, |media, leg| {
-                media.signal(leg, Toward::Peer, signal)
-            });
+            media.set_ringback(Toward::Peer, rings.then_some(tone), services);
         }
     }
 }

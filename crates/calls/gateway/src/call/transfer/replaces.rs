@@ -10,7 +10,7 @@ use std::net::SocketAddr;
 use tandem_call::{Input, NotReplaced, ReplacesTarget};
 use tandem_model::{CallId, ReasonCode, attribute};
 use tandem_rtp_proto::sdp::{AudioStream, Session as Description};
-use tandem_sip_proto::{ALLOW, Dialog, DialogClient, Message, Replaces, Reply};
+use tandem_sip_proto::{Dialog, DialogClient, Message, Replaces};
 
 use super::refer_in::IncomingTransfer;
 use crate::call::authority::Claimant;
@@ -22,10 +22,10 @@ use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall, Side, authority};
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
+use crate::sip::headers;
 use crate::sip::offer::accept_invite;
 use crate::sip::remote_headers::RemoteHeaders;
-use crate::sip::request::{IncomingRequest, Refused};
-use crate::sip::{SUPPORTED, headers};
+use crate::sip::request::{IncomingRequest, Refused, session_reply};
 use crate::slot::Slot;
 use crate::token::Token;
 
@@ -273,15 +273,7 @@ fn replace(
     let timer = call.session.begin(cx.now);
     let contact = call.side.contact(call.peer.flow());
     let tag = own_tag(&call.id, &mut call.side, cx.services);
-    let mut reply = Reply::new(200)
-        .to_tag(&tag)
-        .header("Contact", &contact)
-        .header("Allow", ALLOW)
-        .header("Supported", SUPPORTED)
-        .body("application/sdp", replacement.body.as_bytes());
-    for (name, value) in &timer {
-        reply = reply.header(name, value);
-    }
+    let reply = session_reply(&contact, &timer, Some(&replacement.body)).to_tag(&tag);
     cx.endpoint.respond(invite.tx, &reply, cx.now);
     // The new peer has picked up an outbound call that was still ringing.
     if !was_answered {

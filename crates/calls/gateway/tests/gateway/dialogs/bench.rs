@@ -177,7 +177,11 @@ impl Bench {
         let clock = Arc::clone(&clock_offset);
         let config_of_sip = tandem_sip_io::Config::new(vec![listener]);
         let sip = tandem_sip_io::start(config_of_sip, |command_sender, _| GatewayWithClock {
-            gateway: Gateway::new(config, services.clone(), command_sender),
+            gateway: Gateway::for_threads(
+                config,
+                services.clone(),
+                Cluster::alone(services.rooms.clone()),
+            )(command_sender),
             clock_offset: clock,
         });
         let sip = sip.expect("a port");
