@@ -58,7 +58,7 @@ pub trait Originate: Send + Sync + 'static {
     ///
     /// # Errors
     /// [`GatewayBusy`]; the call then continues.
-    fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy>;
+    fn hang_up(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy>;
 
     /// Updates the failover copy of a call at once if the call has `change`, after all earlier commands to the gateway.
     /// By default, calls have no copies.
@@ -74,14 +74,6 @@ pub trait Originate: Send + Sync + 'static {
         _settlement: Settlement,
     ) -> BoxFuture<'static, Option<PlacedCall>> {
         std::future::ready(None).boxed()
-    }
-
-    /// Ends a call that has reached a limit. By default like [`Self::hang_up`], which records another reason.
-    ///
-    /// # Errors
-    /// [`GatewayBusy`]; the call then continues.
-    fn cut_off(&self, call: &CallId, _reason: ReasonCode) -> Result<(), GatewayBusy> {
-        self.hang_up(call)
     }
 
     /// Transfers the peer of a call, and resolves with the outcome.
@@ -211,9 +203,7 @@ impl LocalGateway {
     /// # Errors
     /// [`GatewayBusy`]; the call then continues.
     pub fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
-        self.originate
-            .get()
-            .map_or(Ok(()), |gateway| gateway.hang_up(call))
+        self.cut_off(call, ReasonCode::Removed)
     }
 
     /// Moves the participant of a call on this node to another room.
@@ -287,14 +277,14 @@ impl LocalGateway {
         }
     }
 
-    /// Ends a call that has reached a limit.
+    /// Like [`Self::hang_up`], but records `reason`, such as a limit that the call has reached.
     ///
     /// # Errors
     /// [`GatewayBusy`].
     pub fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
         self.originate
             .get()
-            .map_or(Ok(()), |gateway| gateway.cut_off(call, reason))
+            .map_or(Ok(()), |gateway| gateway.hang_up(call, reason))
     }
 
     /// Connects or ends a branch. Returns the call if it is now answered and in its room.

@@ -110,10 +110,6 @@ impl Originate for Originator {
         connected.map(Result::ok).boxed()
     }
 
-    fn hang_up(&self, call: &CallId) -> Result<(), GatewayBusy> {
-        self.cut_off(call, ReasonCode::Removed)
-    }
-
     fn save(&self, call: &CallId, change: CallChange) -> BoxFuture<'static, SaveOutcome> {
         let (requester, outcome) = oneshot::channel();
         let sender = self.command_sender.to_thread_of(call.as_str());
@@ -124,7 +120,7 @@ impl Originate for Originator {
             .boxed()
     }
 
-    fn cut_off(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
+    fn hang_up(&self, call: &CallId, reason: ReasonCode) -> Result<(), GatewayBusy> {
         let sender = self.command_sender.to_thread_of(call.as_str());
         sender
             .post(GatewayCommand::HangUp(call.clone(), reason))

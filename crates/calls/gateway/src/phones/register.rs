@@ -31,15 +31,11 @@ impl Phones {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let IncomingRequest {
-            tx,
-            message: request,
-            flow,
-        } = incoming;
+        let IncomingRequest { tx, message, flow } = incoming;
         // Before authentication, because a retransmission has a used nonce count and would be challenged again.
-        let fingerprint = self.accepted.fingerprint(request, flow.peer);
+        let fingerprint = self.accepted.fingerprint(message, flow.peer);
         if self.accepted.contains(fingerprint, now)
-            && let Some(headers) = self.repeat_registration(request, flow)
+            && let Some(headers) = self.repeat_registration(message, flow)
         {
             return respond_once(tx, Reply::new(200), &headers, endpoint, now);
         }
@@ -48,7 +44,7 @@ impl Phones {
             return self.refuse_phone(tx, Refusal::UNAVAILABLE, endpoint, now);
         }
         let Some(account) = auth.authenticate_account(
-            project::of_phone(request, &self.services.plane),
+            project::of_phone(message, &self.services.plane),
             incoming,
             edge,
             endpoint,

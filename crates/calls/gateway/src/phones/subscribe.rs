@@ -46,20 +46,16 @@ impl Phones {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        let IncomingRequest {
-            tx,
-            message: request,
-            flow,
-        } = incoming;
+        let IncomingRequest { tx, message, flow } = incoming;
         // A To tag marks the refresh of a subscription, whose first SUBSCRIBE has authenticated.
-        let outcome = if request.to().is_ok_and(|to| to.tag().is_some()) {
+        let outcome = if message.to().is_ok_and(|to| to.tag().is_some()) {
             self.subscriptions
                 .notifier
-                .refresh(request, tx, flow, endpoint, now)
+                .refresh(message, tx, flow, endpoint, now)
         } else if !self.services.plane.has_log() {
             Err(Refusal::UNAVAILABLE)
         } else if let Some(account) = auth.authenticate_account(
-            project::of_phone(request, &self.services.plane),
+            project::of_phone(message, &self.services.plane),
             incoming,
             edge,
             endpoint,
@@ -68,7 +64,7 @@ impl Phones {
             // The request waits for the state of the watched account from other nodes. Otherwise the first NOTIFY could
             // switch off a busy lamp that should be on.
             let next = NextStep::Subscribe(Arc::clone(&account));
-            let resource = self.account_in_to(request);
+            let resource = self.account_in_to(message);
             if !resource.is_some_and(|resource| lookups.defer(incoming, &resource.id, next, now)) {
                 self.finish_subscribe(incoming, &account, endpoint, now);
             }

@@ -14,8 +14,8 @@ use tandem_control_plane::{
 use tandem_membership::nodes::{NodeInfo, Nodes};
 use tandem_model::{
     Auth, CallId, CallOrigin, CountryCode, CountryRouteSpec, Destination, DispatchRuleId,
-    MediaConfig, OutboundTrunkSpec, ParticipantSid, PartyNumbers, PhoneNumber, Region, Revision,
-    RoomName, RoutePolicy, Sealed, SipTransport, TrunkId,
+    MediaConfig, OutboundTrunkSpec, ParticipantSid, PartyNumbers, PhoneNumber, ReasonCode, Region,
+    Revision, RoomName, RoutePolicy, Sealed, SipTransport, TrunkId,
 };
 use tandem_outbound::Outbound;
 use tandem_outbound::{
@@ -84,7 +84,7 @@ impl Originate for Gateway {
         async { Err(ScriptRefusal::UnknownCall) }.boxed()
     }
 
-    fn hang_up(&self, _: &CallId) -> Result<(), GatewayBusy> {
+    fn hang_up(&self, _: &CallId, _: ReasonCode) -> Result<(), GatewayBusy> {
         Ok(())
     }
 

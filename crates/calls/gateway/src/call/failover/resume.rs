@@ -12,7 +12,7 @@ use tandem_call_log::CallEvent;
 use tandem_model::{CallId, ReasonCode, Timestamp};
 use tandem_rtp_io::{Media, dtls_fingerprint};
 use tandem_rtp_proto::sdp::SavedSession;
-use tandem_sip_proto::{Dialog, DialogClient, DialogRequest, Endpoint, glare_wait};
+use tandem_sip_proto::{DialogClient, DialogRequest, glare_wait};
 use tandem_tasks::fail_point;
 use tandem_telemetry::instruments;
 
@@ -21,7 +21,6 @@ use super::audio::{Move, reinvite};
 use super::fence;
 use super::reconnect::{Found, PhoneSearch};
 use crate::call::media::{CallMedia, probe};
-use crate::call::peer::CallPeer;
 use crate::call::ringing::bridge;
 use crate::call::session_timer::SessionRefresh;
 use crate::call::{CallContext, LiveCall};
@@ -42,14 +41,6 @@ pub(super) struct TakeOver {
     has_passed_pin: bool,
     /// An end that was ordered meanwhile.
     deferred_end: Option<ReasonCode>,
-}
-
-/// The next work of a call that is being taken over.
-enum Step {
-    /// Send this request. If that fails, give up.
-    Send(DialogRequest),
-    /// End the call, with a BYE if the peer may still have the dialog.
-    GiveUp { has_dialog: bool },
 }
 
 impl TakeOver {
@@ -159,40 +150,6 @@ impl TakeOver {
         *media.session_mut() = session;
         Some(reinvite(offer, self.session_expires.as_deref()))
     }
-
-    fn poll_step(
-        &mut self,
-        peer: &mut CallPeer,
-        dialog: Option<&mut Dialog>,
-        requests: &mut DialogClient,
-        media: &mut CallMedia,
-        endpoint: &mut Endpoint,
-        now: Instant,
-    ) -> Option<Step> {
-        match self.search.search(peer, dialog, now) {
-            Found::NotYet => return None,
-            Found::NewFlow => {
-                abandon_invite(requests, media);
-                self.attempts.found_flow(now);
-            }
-            Found::Nothing => {}
-        }
-        match self.attempts.poll_step(now)? {
-            ResumptionStep::GiveUp { has_dialog } => Some(Step::GiveUp { has_dialog }),
-            ResumptionStep::Recall => {
-                if requests.withdraw_invite(endpoint) {
-                    self.attempts.recalled();
-                    media.session_mut().withdraw();
-                }
-                None
-            }
-            ResumptionStep::Probe => Some(Step::Send(probe())),
-            ResumptionStep::Invite => {
-                let invite = self.invite(media);
-                Some(invite.map_or(Step::GiveUp { has_dialog: true }, Step::Send))
-            }
-        }
-    }
 }
 
 /// Stops waiting for a pending re-INVITE, and withdraws its offer.
@@ -212,25 +169,43 @@ pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     if call.media.stream().is_some() {
         return complete_take_over(call, Move::TakeOver, cx);
     }
-    let step = take_over.poll_step(
-        &mut call.peer,
-        call.side.dialog(),
-        &mut call.requests,
-        &mut call.media,
-        cx.endpoint,
-        cx.now,
-    );
-    let last_carried = take_over.last_carried;
-    let has_dialog = match step {
-        None => return,
-        Some(Step::GiveUp { has_dialog }) => has_dialog,
-        Some(Step::Send(request)) => {
-            if call.ask(request, cx.endpoint, cx.now) {
-                return;
-            }
-            true
+    let dialog = call.side.dialog();
+    match take_over.search.search(&mut call.peer, dialog, cx.now) {
+        Found::NotYet => return,
+        Found::NewFlow => {
+            abandon_invite(&mut call.requests, &mut call.media);
+            take_over.attempts.found_flow(cx.now);
         }
+        Found::Nothing => {}
+    }
+    let last_carried = take_over.last_carried;
+    let request = match take_over.attempts.poll_step(cx.now) {
+        None => return,
+        Some(ResumptionStep::GiveUp { has_dialog }) => {
+            return give_up(call, has_dialog, last_carried, cx);
+        }
+        Some(ResumptionStep::Recall) => {
+            if call.requests.withdraw_invite(cx.endpoint) {
+                take_over.attempts.recalled();
+                call.media.session_mut().withdraw();
+            }
+            return;
+        }
+        Some(ResumptionStep::Probe) => Some(probe()),
+        Some(ResumptionStep::Invite) => take_over.invite(&mut call.media),
     };
+    if !request.is_some_and(|request| call.ask(request, cx.endpoint, cx.now)) {
+        give_up(call, true, last_carried, cx);
+    }
+}
+
+/// Gives the call back, or ends it, with a BYE if the peer may still have the dialog.
+fn give_up(
+    call: &mut LiveCall,
+    has_dialog: bool,
+    last_carried: Timestamp,
+    cx: &mut CallContext<'_>,
+) {
     tracing::debug!(call = %call.id, has_dialog, "a take-over has failed");
     instruments::failover_call("failed");
     call.requests.withdraw_invite(cx.endpoint);

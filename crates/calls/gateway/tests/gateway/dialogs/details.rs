@@ -446,7 +446,10 @@ fn unanswered_calls_have_the_status_of_their_attempt() {
         callee.answer_as(&callee.expect_request("INVITE"), (response, "t1"), "", "");
         if response == 180 {
             live(&bench, |record| record.times.ringing.is_some());
-            bench.originator.hang_up(&call).expect("the gateway runs");
+            bench
+                .originator
+                .hang_up(&call, ReasonCode::Removed)
+                .expect("the gateway runs");
         }
         let record = bench.ended();
         assert_eq!(
