@@ -73,8 +73,8 @@ pub(crate) struct Dispatches {
     jobs: Vec<JobRecord>,
     departures: Vec<AgentDeparture>,
     dialled_calls: u64,
-    /// The dispatches whose agents have placed a call.
-    dialling_dispatches: Vec<DispatchId>,
+    /// Whether an agent has placed a call, even one whose dispatch was withdrawn since.
+    has_agent_dialled: bool,
 }
 
 impl Dispatches {
@@ -155,7 +155,7 @@ impl Dispatches {
         self.all.push(Arc::clone(dispatch));
         for job in jobs.iter().filter(|job| job.dispatch == dispatch.id) {
             if job.has_dialled {
-                self.mark_dialled(&dispatch.id);
+                self.mark_dialled();
             }
             self.jobs.push(job.clone());
         }
@@ -192,27 +192,14 @@ impl Dispatches {
         }
     }
 
-    pub(crate) fn mark_dialled(&mut self, id: &DispatchId) {
-        // Withdrawn dispatches are forgotten here, which bounds the list.
-        self.dialling_dispatches
-            .retain(|other| other != id && self.all.iter().any(|one| one.id == *other));
-        self.dialling_dispatches.push(id.clone());
+    pub(crate) fn mark_dialled(&mut self) {
+        self.has_agent_dialled = true;
     }
 
     pub(crate) fn names_agent(&self) -> bool {
         self.all
             .iter()
             .any(|dispatch| !dispatch.agent.agent_name.is_empty())
-    }
-
-    /// The agents that may be started again if the room is created on another node.
-    pub(crate) fn repeatable_agents(&self) -> Vec<AgentDispatch> {
-        self.all
-            .iter()
-            .filter(|dispatch| !self.dialling_dispatches.contains(&dispatch.id))
-            .filter(|dispatch| dispatch.agent.restart_policy != Dispatch::RESTART_NEVER)
-            .map(|dispatch| dispatch.agent.clone())
-            .collect()
     }
 
     pub(crate) fn snapshot(
@@ -244,7 +231,7 @@ impl Dispatches {
         if CallStatus::of(&profile.attributes) == Some(CallStatus::Dialing) {
             self.dialled_calls += 1;
         }
-        if !self.dialling_dispatches.is_empty() {
+        if self.has_agent_dialled {
             profile
                 .attributes
                 .insert(attribute::AGENT_DIALLED.into(), "true".into());

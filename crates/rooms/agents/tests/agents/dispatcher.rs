@@ -9,11 +9,11 @@ use tandem_agents::{
 };
 use tandem_model::{
     AgentDispatch, Attributes, DispatchId, JobId, ParticipantSid, Region, Residency, RoomConfig,
-    RoomName, RoomSid, Timestamp, WorkerId,
+    RoomName, RoomSid, Timestamp, WorkerId, attribute,
 };
 use tandem_room::{
-    ClientFeatures, Departure, Dispatch, ParticipantKind, Permissions, Profile, Reception, Room,
-    Timeouts,
+    ClientFeatures, Departure, Dispatch, JobRecord, ParticipantKind, Permissions, Profile,
+    Reception, Room, Timeouts,
 };
 
 const AT: Timestamp = Timestamp { unix_nanos: 0 };
@@ -25,6 +25,8 @@ struct Bench {
     residency: Residency,
     last_job: u32,
     phases: Vec<JobPhase>,
+    /// The latest record that the room was asked to keep for its next node.
+    kept: Option<JobRecord>,
     now: Instant,
 }
 
@@ -54,6 +56,7 @@ impl Bench {
             residency: Residency::ANYWHERE,
             last_job: 0,
             phases: Vec::new(),
+            kept: None,
             now,
         };
         for (rank, worker) in (0_u8..).zip(workers) {
@@ -227,13 +230,11 @@ impl Bench {
                 Output::Remove(_, identity) => texts.push(format!("remove {identity}")),
                 Output::Report(_, fault) => texts.push(fault.label().to_owned()),
                 Output::NewPhase(job) => self.phases.push(job.phase()),
+                Output::Keep(_, record) => self.kept = Some(*record),
                 // The simulation in moves.rs carries these out.
-                Output::Keep(..)
-                | Output::Forget(..)
-                | Output::Adopted(_)
-                | Output::Released(_) => {}
-                Output::Dialled(_, dispatch) => {
-                    self.room.mark_dialled(&dispatch);
+                Output::Forget(..) | Output::Adopted(_) | Output::Released(_) => {}
+                Output::Dialled(..) => {
+                    self.room.mark_dialled();
                 }
             }
         }
@@ -411,7 +412,12 @@ fn job_that_has_dialled_is_not_repeated() {
     bench.agent_departs(Departure::Lost);
     bench.wait(60);
     bench.expect(&["end 1 at a", "lost-after-dialling"], JobState::Failed);
-    assert_eq!(bench.room.config().agents, [], "not on another node either");
+    let kept = bench.kept.as_ref().expect("a record");
+    assert!(kept.has_dialled, "not on another node either");
+
+    bench.join("caller", ParticipantKind::Sip);
+    let caller = bench.room.participants().pop().expect("the caller");
+    assert!(caller.attributes.contains_key(attribute::AGENT_DIALLED));
 }
 
 #[test]

@@ -438,15 +438,6 @@ impl Room {
         }
     }
 
-    /// The settings with which another node can create this room again, without agents that must not restart.
-    #[must_use]
-    pub fn config(&self) -> RoomConfig {
-        RoomConfig {
-            agents: self.dispatches.repeatable_agents(),
-            ..self.config_without_agents()
-        }
-    }
-
     fn config_without_agents(&self) -> RoomConfig {
         let info = self.info();
         RoomConfig {
@@ -632,10 +623,10 @@ impl Room {
         self.dispatches.remove(id);
     }
 
-    /// Notes that the agent of a dispatch has placed a call. [`Self::config`] then leaves it out, because on the room's
-    /// next node it would dial again. Returns the phones, which now have [`attribute::AGENT_DIALLED`].
-    pub fn mark_dialled(&mut self, id: &DispatchId) -> Vec<ParticipantSid> {
-        self.dispatches.mark_dialled(id);
+    /// Notes that an agent has placed a call. Returns the phones, which now have [`attribute::AGENT_DIALLED`], as all
+    /// later phones will. If one of them opens the room again, no automatic agent is requested: it would dial again.
+    pub fn mark_dialled(&mut self) -> Vec<ParticipantSid> {
+        self.dispatches.mark_dialled();
 
         let profiles = self.participants.iter().map(Participant::profile);
         let phones: Vec<_> = profiles

@@ -37,7 +37,7 @@ impl Rooms {
     pub fn mark_dialled(&self, name: &RoomName, id: &DispatchId) {
         self.change(name, |room| {
             tracing::debug!(room = %room.state().sid(), dispatch = %id, "the agent of a dispatch has dialled");
-for phone in room.update(|room| room.mark_dialled(id)) {
+            for phone in room.update(Room::mark_dialled) {
                 room.report_update(&phone);
             }
         });
