@@ -75,13 +75,7 @@ impl Vault {
         }
     }
 
-    /// The key in use, as [`VaultKey::reveal`] writes it.
-    #[must_use]
-    pub fn export(&self) -> String {
-        self.key().reveal()
-    }
-
-    /// Writes the output of [`Self::export`] to a key file that only its owner can read. Replaces an existing file.
+    /// Writes the output of [`VaultKey::reveal`] to a key file that only its owner can read. Replaces an existing file.
     ///
     /// # Errors
     /// Errors of the system, and `InvalidData` if the text is no key.

@@ -105,10 +105,13 @@ fn gateway_key_opens_no_admin_secret() {
     // A rotation puts the former key into the log, and seals each secret again.
     let next = VaultKey::random_for_voters();
     let in_log = next.seal_key(&former);
-    assert_eq!(next.open_key(&in_log).unwrap().reveal(), voter.export());
+    assert_eq!(
+        next.open_key(&in_log).unwrap().reveal(),
+        voter.key().reveal()
+    );
     assert_eq!(
         next.for_gateway().open_key(&in_log).unwrap().reveal(),
-        gateway.export()
+        gateway.key().reveal()
     );
     let resealed = next
         .reseal(
