@@ -181,12 +181,6 @@ impl Matcher {
         (self.trunks.len(), self.rules.len())
     }
 
-    /// Whether there are neither trunks nor rules.
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.len() == (0, 0)
-    }
-
     /// Whether any trunk has this address in its `allowed_addresses`, other than by a prefix of length 0.
     #[must_use]
     pub fn lists_source(&self, source: IpAddr) -> bool {

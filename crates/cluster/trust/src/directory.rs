@@ -15,7 +15,6 @@ use tandem_catalog::trust::Fingerprint;
 
 use crate::anchors::Anchors;
 use crate::authority::AuthorityKey;
-use crate::certificate::Claims;
 use crate::file_keys::FileKeys;
 use crate::identity::Identity;
 use crate::issued::Issued;
@@ -98,15 +97,6 @@ impl Directory {
             self.remove(NEXT_KEY)?;
         }
         Ok(())
-    }
-
-    /// The claims of the stored certificate; `None` if there is none.
-    ///
-    /// # Errors
-    /// The errors of the file system; `InvalidData` if the file is damaged.
-    pub fn claims(&self) -> io::Result<Option<Claims>> {
-        let certificate = self.identity()?.and_then(|identity| identity.certificate);
-        Ok(certificate.map(|certificate| certificate.claims))
     }
 
     /// The authorities that the node accepts.

@@ -31,12 +31,6 @@ impl StreamHandle {
         &self.sid
     }
 
-    /// The identity of the stream's participant, if it has one.
-    #[must_use]
-    pub fn identity(&self) -> Box<str> {
-        crate::participant::identity(&self.sid)
-    }
-
     /// Sends the first messages, at once or as soon as the bot is connected. Until then, the bot gets nothing and is not
     /// heard. A call begins its streams when it is answered, so that no greeting is lost. May be repeated.
     pub fn begin(&self) {

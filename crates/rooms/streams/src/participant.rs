@@ -223,7 +223,7 @@ impl ParticipantSink for Inbox {
 }
 
 /// Every connection has its own identity. After a take-over, the old stream must not take the new one for its removal.
-pub(crate) fn identity(sid: &str) -> Box<str> {
+fn identity(sid: &str) -> Box<str> {
     format!("stream_{sid}").into()
 }
 

@@ -68,12 +68,6 @@ impl<M> CommandSender<M> {
         }
     }
 
-    /// Whether the thread has ended, so that it takes no more commands.
-    #[must_use]
-    pub fn is_closed(&self) -> bool {
-        self.inbox().is_closed()
-    }
-
     /// The index of the thread, from 0.
     #[must_use]
     pub fn thread(&self) -> usize {

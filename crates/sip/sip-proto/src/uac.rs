@@ -26,8 +26,8 @@ use crate::contacts::is_identity;
 use crate::digest::{DigestClient, DigestRefusal, Login, add_credentials};
 use crate::session_timer::{self, SessionExpires};
 use crate::{
-    ClientTx, Contacts, Dialog, DialogError, Endpoint, Failure, Flow, HeaderName, Invitation,
-    InvitationError, Message, Method, OutgoingRequest,
+    ClientTx, Contacts, Dialog, Endpoint, Failure, Flow, HeaderName, Invitation, InvitationError,
+    Message, Method, OutgoingRequest,
 };
 
 /// The most early dialogs that are tracked per call. Responses of further forks only report progress.
@@ -297,18 +297,6 @@ impl Uac {
             endpoint.acknowledge(attempt.tx, answered.dialog.remote_tag(), &ack, to);
             endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
         }
-    }
-
-    /// Finds the early dialog of a request from the peer, and records the request's CSeq number.
-    ///
-    /// # Errors
-    /// [`DialogError`].
-    pub fn accept(&mut self, request: &Message) -> Result<&mut Dialog, DialogError> {
-        let from = request.from().ok();
-        let tag = from.and_then(|from| from.tag()).unwrap_or_default();
-        let dialog = self.early(tag).ok_or(DialogError::Elsewhere)?;
-        dialog.accept(request)?;
-        Ok(dialog)
     }
 
     /// The early dialog with this remote tag.

@@ -11,7 +11,7 @@ pub struct Malformed {
     pub message: Option<Box<Message>>,
 }
 
-/// The kind of fault in a message; also the label of a metric.
+/// The kind of fault in a message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum MalformedKind {
     /// The start line is not SIP.
@@ -44,21 +44,6 @@ impl MalformedKind {
             Self::BodyTooLarge => Some(413),
             Self::HeaderTooLarge => Some(513),
             Self::Empty => None,
-        }
-    }
-
-    /// The metric label.
-    #[must_use]
-    pub fn label(self) -> &'static str {
-        match self {
-            Self::StartLine => "start-line",
-            Self::Version => "version",
-            Self::HeaderLine => "header-line",
-            Self::HeaderField => "header-field",
-            Self::ContentLength => "content-length",
-            Self::HeaderTooLarge => "header-too-large",
-            Self::BodyTooLarge => "body-too-large",
-            Self::Empty => "empty",
         }
     }
 }
