@@ -11,7 +11,7 @@ use bytes::Bytes;
 use tandem_model::{AnchoredClock, CallId, Region, Residency};
 
 use crate::tombstones::{Tombstone, Tombstones};
-use crate::{NodeId, Notice, Process};
+use crate::{NodeId, Notice, NoticeKind, Process};
 
 /// The most nodes that a copy names as its parties: those of about three take-overs.
 const MAX_PARTIES: usize = 8;
@@ -137,6 +137,23 @@ pub struct Batch {
     pub ended: Vec<CallId>,
     /// Only for the disk: how the take-overs of this node have ended.
     pub outcomes: Vec<Notice>,
+}
+
+impl Batch {
+    /// The last take-over of each saved call that has moved.
+    pub(crate) fn moves(&self) -> Vec<(CallId, Tombstone)> {
+        self.saved
+            .iter()
+            .filter(|(_, copy)| copy.supersedes(0) && !copy.is_bye)
+            .map(|(id, copy)| {
+                let tombstone = Tombstone {
+                    epoch: copy.saved_epoch,
+                    kind: NoticeKind::Moved,
+                };
+                (id.clone(), tombstone)
+            })
+            .collect()
+    }
 }
 
 /// The batches that a node's last process has left on its disk.

@@ -317,8 +317,13 @@ impl Protocol {
             .map(|(id, copy)| (id, copy.for_region(region)))
             .collect();
         self.abandon_outdated_checks(&batch);
+        let moves = batch.moves();
         self.held
             .store(self.process.node, term, refresh_interval, batch, now)?;
+        // The copy goes when the call ends, and its primary may fail before the former standbys have heard of the move.
+        for (id, tombstone) in moves {
+            self.record(&id, tombstone);
+        }
         if self.watchdog.is_suspect(primary) {
             self.watchdog.acquit(primary);
             self.withdraw_from(primary);

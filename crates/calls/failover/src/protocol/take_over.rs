@@ -508,7 +508,7 @@ impl Protocol {
         self.tombstones.persist(id, tombstone);
     }
 
-    fn record(&mut self, id: &CallId, tombstone: Tombstone) {
+    pub(super) fn record(&mut self, id: &CallId, tombstone: Tombstone) {
         self.tombstones.record(id, tombstone);
         self.held.drop_before(id, tombstone.epoch);
         // A later tombstone may mean that the peer has accepted such an attempt.

@@ -228,6 +228,27 @@ fn restarted_standby_remembers_its_take_overs() {
 }
 
 #[test]
+fn witness_remembers_a_moved_call_that_has_ended() {
+    let mut world = World::new(1, PAIRS);
+    let id = world.start_call(21, &[], calls::Manner::Accepts);
+    world.run_for(seconds(2));
+    // The far standby takes the call over, and the near one hears nothing of it.
+    Fault::Isolate(22).inject(&mut world);
+    Fault::PowerOff(21).inject(&mut world);
+    world.run_for(seconds(15));
+    let [successor] = world.calls.followed_nodes()[..] else {
+        panic!("there is one call");
+    };
+    assert_ne!(successor, 21);
+    world.hang_up(&id);
+    world.run_for(seconds(2));
+    Fault::PowerOff(successor).inject(&mut world);
+    world.network.heal();
+    world.run_for(seconds(150));
+    assert_eq!(world.calls.ends(), [1]);
+}
+
+#[test]
 fn standby_does_not_count_its_own_absence() {
     let mut world = World::new(1, &[11, 12, 15]);
     let id = world.start_call(11, &[], calls::Manner::Accepts);
