@@ -120,6 +120,33 @@ fn ringing_caller_gets_503_and_its_end() {
 }
 
 #[test]
+fn caller_whose_ack_is_lost_with_its_node_gets_a_bye() {
+    let data = tempfile::tempdir().expect("a folder");
+    let mut node = Node::start(data.path(), &[]);
+    node.sip_api("CreateSIPDispatchRule", &direct("desk", ""));
+    let [anna, mut bert] =
+        ["anna", "bert"].map(|name| Phone::new(node.sip, name, "100", Codec::Pcmu, 440.0));
+    anna.invite(1, "");
+    anna.expect_status(180);
+    expect_copies(node.http, "owner", 1);
+    bert.call();
+    let answer = anna.expect_status(200);
+    // Two retransmissions, by which time the answer is on the disk.
+    anna.expect_status(200);
+    anna.expect_status(200);
+
+    node.signal("KILL");
+    node.wait();
+    let _node = Node::start(data.path(), &[]);
+    let bye = anna.expect("BYE", is_request(Method::Bye));
+    assert!(reason(&bye).contains("node-lost"));
+    assert_eq!(
+        bye.from().expect("From").tag(),
+        answer.to().expect("To").tag()
+    );
+}
+
+#[test]
 fn calls_move_unless_their_peers_refuse() {
     let cluster = Cluster::start();
     create_rule_everywhere(&cluster, &direct("echo", ""));

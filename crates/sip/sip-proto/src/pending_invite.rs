@@ -9,6 +9,7 @@ pub struct PendingInvite {
     pub head: Bytes,
     /// The flow to the peer. The other process replaces it with one of its own.
     pub flow: Flow,
-    /// The dialogs that provisional responses to an INVITE of ours have created.
+    /// The dialogs that provisional responses to an INVITE of ours have created. For a received INVITE, the dialog of our
+    /// 200, while that has no ACK.
     pub early: Vec<SavedDialog>,
 }

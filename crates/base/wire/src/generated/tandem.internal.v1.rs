@@ -4536,7 +4536,7 @@ pub struct SavedInvite {
     /// The host name in the peer's TLS certificate.
     #[prost(string, optional, tag = "4")]
     pub tls_name: ::core::option::Option<::prost::alloc::string::String>,
-    /// The early dialogs of an INVITE of ours.
+    /// The early dialogs of an INVITE of ours. For a received INVITE, the dialog of our 200, while that has no ACK.
     #[prost(message, repeated, tag = "5")]
     pub early: ::prost::alloc::vec::Vec<SavedDialog>,
 }

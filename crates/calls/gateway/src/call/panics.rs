@@ -5,7 +5,7 @@
 //! other end, so no standby continues it.
 
 use tandem_model::{CallId, ReasonCode};
-use tandem_sip_proto::{Dialog, DialogClient, DialogRequest, Method, Reply};
+use tandem_sip_proto::{Dialog, DialogClient, DialogRequest, Flow, Method, Reply, SavedDialog};
 use tandem_tasks::contain_panic;
 use tracing::Span;
 
@@ -97,7 +97,7 @@ impl LiveCall {
         if self.has_success_status() {
             if let Some(dialog) = self.side.dialog().cloned() {
                 let requests = |token| self.requests.successor(token);
-                cx.send_plain_bye(&self.id, dialog, requests);
+                cx.send_plain_bye(&self.id, dialog, ReasonCode::Internal, requests);
             }
         } else if let Side::Outbound(outbound) = &mut self.side {
             if outbound.cancel(ReasonCode::Internal, &[], cx.services, cx.endpoint, cx.now) {
@@ -134,19 +134,36 @@ impl CallContext<'_> {
     }
 
     /// Sends a BYE that needs nothing of its call but the dialog. `requests` gets the token of the BYE.
-    pub(super) fn send_plain_bye(
+    fn send_plain_bye(
         &mut self,
         call: &CallId,
         dialog: Dialog,
+        reason: ReasonCode,
         requests: impl FnOnce(u64) -> DialogClient,
     ) {
         let bye = DialogRequest {
             method: Method::Bye,
-            headers: headers::with_reason(Vec::new(), headers::reason(200, ReasonCode::Internal)),
+            headers: headers::with_reason(Vec::new(), headers::reason(200, reason)),
             body: None,
         };
         let token = self.byes.next_token();
         let pending = PendingBye::new(call.clone(), dialog, requests(token), None, Span::none());
         self.byes.send(token, pending, bye, self.endpoint, self.now);
+    }
+
+    /// Sends a BYE in a dialog that another process has saved.
+    pub(super) fn hang_up_saved(
+        &mut self,
+        call: &CallId,
+        dialog: SavedDialog,
+        flow: Flow,
+        reason: ReasonCode,
+    ) {
+        let dialog = dialog
+            .resume(flow)
+            .with_refused_networks(self.endpoint.refused_networks());
+        self.send_plain_bye(call, dialog, reason, |token| {
+            DialogClient::new(token, None, rand::random())
+        });
     }
 }

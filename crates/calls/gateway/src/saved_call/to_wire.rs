@@ -151,6 +151,16 @@ pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<Strin
     message.encode_to_vec().into()
 }
 
+/// Adds the dialog of our answer to the encoded state of a ringing caller. `None` for any other state.
+pub(crate) fn with_answer(state: Bytes, answer: SavedDialog) -> Option<Bytes> {
+    let mut message = wire::SavedCall::decode(state).ok()?;
+    if message.request.is_some() {
+        return None;
+    }
+    message.ringing.as_mut()?.invites.first_mut()?.early = vec![dialog(answer)];
+    Some(message.encode_to_vec().into())
+}
+
 fn record(record: &CallRecord) -> Option<wire::SavedRecord> {
     let verdict = record.verdict.as_ref()?;
     Some(wire::SavedRecord {

@@ -50,12 +50,7 @@ pub(super) fn restore(
     tracing::error!(call = %id, "a saved call has caused a panic, and is not continued");
     // Otherwise the call's former process may still carry it.
     if !is_offered && !cx.services.replication.is_contested(&id) {
-        let dialog = dialog
-            .resume(flow)
-            .with_refused_networks(cx.endpoint.refused_networks());
-        cx.send_plain_bye(&id, dialog, |token| {
-            DialogClient::new(token, None, rand::random())
-        });
+        cx.hang_up_saved(&id, dialog, flow, ReasonCode::Internal);
     }
     record.notice(ReasonCode::Internal);
     abandon(

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 use tandem_call_log::CallState;
-use tandem_failover_io::{FloatingPort, PortState};
+use tandem_failover_io::{FloatingPort, PortState, Saved};
 use tandem_model::CallId;
 use tandem_outbound::{CallChange, SaveOutcome};
 use tandem_rtp_proto::Trust;
@@ -19,6 +19,7 @@ use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side, next_hop};
 use crate::config::GatewayConfig;
 use crate::saved_call::{RingingCall, outline, to_wire};
+use crate::services::Services;
 
 /// Whether a call may have state that its copy lacks.
 pub(super) fn may_have_news(call: &LiveCall) -> bool {
@@ -128,6 +129,18 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true
+}
+
+/// Adds the dialog to the copy of a ringing caller that has been sent 200. If this process fails before the ACK, the caller
+/// then gets a BYE: it would ignore the 503, and stay in a silent call.
+pub(in crate::call) fn save_unconfirmed_answer(id: &CallId, side: &Side, services: &Services) {
+    let copies = services.replication.copies();
+    if let Side::Inbound(inbound) = side
+        && let Some(saved) = copies.saved(id)
+        && let Some(state) = to_wire::with_answer(saved.state.clone(), inbound.dialog.save())
+    {
+        copies.save(id, Saved { state, ..saved });
+    }
 }
 
 /// `None` unless the call is at a floating address.

@@ -1,7 +1,8 @@
 //! Ends the calls that were still ringing when their process failed.
 //!
 //! They cannot be continued, because the next messages of their peers go to the failed process. A caller gets 503, after
-//! which its carrier tries another gateway (RFC 3263 §4.3). A callee gets CANCEL, and ACK and BYE in case it has answered.
+//! which its carrier tries another gateway (RFC 3263 §4.3), and BYE if it was sent an answer that it has not confirmed.
+//! A callee gets CANCEL, and ACK and BYE in case it has answered.
 //!
 //! If the process is only silent, it may return. Its calls then wait a few seconds, and are given back if it does.
 //!
@@ -149,6 +150,10 @@ fn end(call: RingingCall, cx: &mut CallContext<'_>) {
             let tag = services.tags().of(id.as_str());
             let refusal = Reply::new(status).to_tag(&tag).header("Reason", &reason);
             cx.endpoint.refuse_inherited(&invite, &refusal, cx.now);
+            // Present only if the caller was sent 200. One that has received it ignores the 503 (RFC 6026 §7.2).
+            for dialog in invite.early.into_iter().filter(|_| is_over) {
+                cx.hang_up_saved(&id, dialog, invite.flow, ReasonCode::NodeLost);
+            }
             continue;
         };
         // A password that cannot be opened only leaves a challenge of the BYE unanswered.
