@@ -23,7 +23,7 @@ const WALKTHROUGH_PAGES: &[&str] = &[
     "docs/event-sourcing.md",
 ];
 /// Nextest's filter that leaves out the tests that the step `tidy` has run already.
-const NOT_TIDY: &str = "not package(=tandem-tests)";
+const NOT_TIDY: &str = "not package(=tandem-tidy)";
 const BINARY_COPY: &str = "target/copy/tandem";
 
 /// `check` runs each of these steps if the path of a changed file, other than a page, has one of its prefixes.

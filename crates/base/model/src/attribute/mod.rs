@@ -2,7 +2,7 @@
 //!
 //! Each row declares a constant with the attribute's name, and a [`Definition`]. The checks of a [`Place`], the reference
 //! in `docs/reference/attributes.md`, shell completion and the console's suggestions all read the rows. Other code names an
-//! attribute only by its constant; `tests/tests/tidy` checks that.
+//! attribute only by its constant; `tests/tidy` checks that.
 
 mod check;
 mod definition;

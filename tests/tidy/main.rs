@@ -24,7 +24,8 @@ const IMPURE: [&str; 9] = [
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
-        .parent()
+        .ancestors()
+        .nth(2)
         .expect("the workspace")
         .to_owned()
 }

@@ -110,7 +110,7 @@ fn workspace_enables_the_scenarios() {
         .any(|feature| feature == "scenarios");
     assert!(
         is_enabled,
-        "enable test-kit's feature `scenarios` in tests/Cargo.toml"
+        "enable test-kit's feature `scenarios` in tests/tidy/Cargo.toml"
     );
 }
 
