@@ -227,7 +227,7 @@ impl Node {
             events: outputs.notifier.events().clone(),
             webhooks: outputs.notifier.webhooks().clone(),
             records: stores.records.store().clone(),
-            outboxes: Arc::clone(&stores.outboxes),
+            replica_tracker: Arc::clone(&stores.replica_tracker),
             membership: state.membership.clone(),
             usage: Arc::clone(&state.usage),
             phones: Arc::clone(&state.phones),
@@ -247,7 +247,7 @@ impl Node {
                 .add_service(state.services())
                 .add_service(outputs.webhook_replication.server())
                 .add_service(stores.records.server())
-                .add_service(stores.outboxes.server()),
+                .add_service(stores.replica_tracker.server()),
             rooms.all(),
             &api,
             &enrolment,
@@ -442,7 +442,7 @@ impl Node {
         drain::transfer_leadership(self.state.nodes()).await;
     }
 
-    /// Moves the rooms, calls and outboxes to other nodes. Calls that cannot move may continue here for `grace`.
+    /// Moves the rooms, calls and replicated data to other nodes. Calls that cannot move may continue here for `grace`.
     async fn hand_over(&mut self, grace: Duration) -> LastCalls {
         // The servers still run meanwhile: the remaining calls need them for their agents and for rooms on other nodes.
         // The rooms go first, so that the next gateway of each call finds its room at its new place.
@@ -455,7 +455,10 @@ impl Node {
         // The replica may have begun to stop at the same moment.
         self.state.nodes().fetch_heartbeats().await;
         // The node may never come back.
-        self.stores.outboxes.hand_over(HAND_OVER_TIMEOUT).await;
+        self.stores
+            .replica_tracker
+            .hand_over(HAND_OVER_TIMEOUT)
+            .await;
         self.joining.note_hand_over();
         last_calls
     }

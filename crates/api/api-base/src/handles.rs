@@ -7,8 +7,8 @@ use tandem_failover_io::{HandOver, Replication};
 use tandem_membership::Membership;
 use tandem_model::ProjectId;
 use tandem_outbound::{Outbound, Ringer};
-use tandem_outbox::Outboxes;
 use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_replicas::ReplicaTracker;
 use tandem_rooms::Cluster;
 use tandem_signing::SigningKeys;
 use tandem_sip_proto::RefusedNetworks;
@@ -45,8 +45,8 @@ pub struct Handles {
     pub replication: Arc<Replication>,
     /// Moves calls of this gateway to others.
     pub hand_over: Arc<HandOver>,
-    /// The data of this node that needs a replica.
-    pub outboxes: Arc<Outboxes>,
+    /// Knows which data of each node has a replica.
+    pub replica_tracker: Arc<ReplicaTracker>,
     /// The rooms of all nodes.
     pub rooms: Cluster,
     /// The media streams of this node.

@@ -9,7 +9,7 @@ use tandem_api_base::Handles;
 use tandem_api_base::time::rfc3339;
 use tandem_call_store::{CallStore, Gap, GapCause, RecordPeers};
 use tandem_model::Timestamp;
-use tandem_outbox::Outboxes;
+use tandem_replicas::ReplicaTracker;
 
 use crate::records::postgres_loss;
 
@@ -36,14 +36,14 @@ impl Losses {
 pub(crate) struct LossFinder {
     store: CallStore,
     records: RecordPeers,
-    outboxes: Arc<Outboxes>,
+    replica_tracker: Arc<ReplicaTracker>,
 }
 
 impl LossFinder {
     pub(crate) fn new(handles: &Handles, store: CallStore) -> Self {
         Self {
             records: RecordPeers::new(store.clone(), Arc::clone(&handles.membership.nodes)),
-            outboxes: Arc::clone(&handles.outboxes),
+            replica_tracker: Arc::clone(&handles.replica_tracker),
             store,
         }
     }
@@ -51,7 +51,7 @@ impl LossFinder {
     /// The losses that may include calls which began in this period.
     pub(crate) async fn find(&self, period: Range<Timestamp>) -> Losses {
         let start = Duration::from_nanos(period.start.unix_nanos);
-        let lost_nodes = self.outboxes.fetch_lost_records(period.start).await;
+        let lost_nodes = self.replica_tracker.fetch_lost_records(period.start).await;
         let mut found = self.records.gaps_since(start.as_secs()).await;
         if lost_nodes.is_none() {
             found.problems.push(NO_VOTER.to_owned());

@@ -17,7 +17,7 @@ use tandem_call_store::{
 };
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, ProjectScope, Timestamp};
-use tandem_outbox::Outboxes;
+use tandem_replicas::ReplicaTracker;
 use tandem_sip_trace::{Capture, Captured};
 use tandem_wire::internal::RecordKey;
 
@@ -56,7 +56,7 @@ pub struct Records {
     capture: Capture,
     recordings: CallRecordings,
     others: RecordPeers,
-    outboxes: Arc<Outboxes>,
+    replica_tracker: Arc<ReplicaTracker>,
 }
 
 impl Records {
@@ -70,7 +70,7 @@ impl Records {
         Self {
             plane: handles.plane.clone(),
             others: RecordPeers::new(store.clone(), Arc::clone(&handles.membership.nodes)),
-            outboxes: Arc::clone(&handles.outboxes),
+            replica_tracker: Arc::clone(&handles.replica_tracker),
             store,
             capture,
             recordings,
@@ -286,7 +286,7 @@ impl Records {
         let since = since.unwrap_or(Timestamp { unix_nanos: 0 });
         // Losses are remembered for the statistics, which outlive the records.
         let expired = tandem_telemetry::now().saturating_sub(self.store.retention().calls);
-        let mut losses = self.outboxes.lost_records(since.max(expired));
+        let mut losses = self.replica_tracker.lost_records(since.max(expired));
         losses.extend(postgres_loss(&self.store, since));
         losses
     }

@@ -8,8 +8,8 @@ use tandem_call_store::CallStore;
 use tandem_failover_io::{HandOver, Replication};
 use tandem_membership::Membership;
 use tandem_outbound::{Outbound, Ringer};
-use tandem_outbox::Outboxes;
 use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_replicas::ReplicaTracker;
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::MetricsPage;
 use tandem_usage::Usage;
@@ -33,8 +33,8 @@ pub struct Backends {
     pub hand_over: Arc<HandOver>,
     /// This node's call records.
     pub records: CallStore,
-    /// The data of this node that needs a replica. The API adds its audit entries.
-    pub outboxes: Arc<Outboxes>,
+    /// Knows which data of each node has a replica. The API adds its audit entries.
+    pub replica_tracker: Arc<ReplicaTracker>,
     /// The rooms of all nodes.
     pub rooms: Cluster,
     /// The recorder of this node.

@@ -130,7 +130,7 @@ pub fn serve(
     let leader_client = TaskGroup::current();
     leader_client.spawn("client of the leader", leader_connection);
     let (audit, audit_sender) = Audit::new(queue, Arc::clone(nodes), forwarder.clone());
-    backends.outboxes.add(audit.outbox());
+    backends.replica_tracker.add(audit.replicated_data());
     tasks.spawn("sender of audit entries", audit_sender);
     let agents = Agents::new(
         Arc::clone(nodes),
@@ -375,7 +375,7 @@ fn handles(
         ringer: backends.ringer,
         replication: backends.replication,
         hand_over: backends.hand_over,
-        outboxes: backends.outboxes,
+        replica_tracker: backends.replica_tracker,
         rooms: backends.rooms,
         forwarder: writers.forwarder,
         audit: writers.audit,

@@ -33,7 +33,9 @@ impl Outputs {
             NotifierOwner::start(api, plane, rooms.here(), &state.usage, &state.replication)
                 .await?;
         let webhook_replication = WebhookReplication::start(state.nodes(), notifier.webhooks());
-        stores.outboxes.add(webhook_replication.outbox());
+        stores
+            .replica_tracker
+            .add(webhook_replication.replicated_data());
         let recorder_tasks = TaskGroup::current();
         let recorder = LocalRecorder::start(
             &api.recordings,

@@ -10,16 +10,16 @@ use anyhow::{Context as _, Result};
 use tandem_call_store::{Records, StoreConfig};
 use tandem_membership::nodes::Nodes;
 use tandem_node::config::Config;
-use tandem_outbox::Outboxes;
+use tandem_replicas::ReplicaTracker;
 use tandem_sip_trace::Capture;
 use tandem_tasks::TaskGroup;
 
 use super::HAND_OVER_TIMEOUT;
 
-/// The call records, and `Outboxes`, which tracks whether all such data has a copy at another node.
+/// The call records, and `ReplicaTracker`, which tracks whether all such data has a copy at another node.
 pub(super) struct Stores {
     pub(super) records: Records,
-    pub(super) outboxes: Arc<Outboxes>,
+    pub(super) replica_tracker: Arc<ReplicaTracker>,
     files: StoreFiles,
     tasks: TaskGroup,
 }
@@ -44,7 +44,7 @@ impl Stores {
             .context("the store of call records")?;
         let tasks = TaskGroup::current();
         let database = records.store().origin();
-        let outboxes = Outboxes::start(
+        let replica_tracker = ReplicaTracker::start(
             Arc::clone(nodes),
             &config.log_dir(),
             database,
@@ -52,10 +52,10 @@ impl Stores {
             &tasks,
         )
         .await;
-        outboxes.add(records.outbox());
+        replica_tracker.add(records.replicated_data());
         Ok(Self {
             records,
-            outboxes,
+            replica_tracker,
             files,
             tasks,
         })
@@ -70,13 +70,13 @@ impl Stores {
     ) -> Option<StoreFiles> {
         let is_drained = if is_leaving {
             // Once more, because in a scale-down the node with the other copy may have left since the first hand-over.
-            self.outboxes.hand_over(HAND_OVER_TIMEOUT).await;
+            self.replica_tracker.hand_over(HAND_OVER_TIMEOUT).await;
             self.records.leave(time_limit, HAND_OVER_TIMEOUT).await
         } else {
             self.records.shutdown(time_limit).await
         };
         self.tasks.finish().await;
-        let last_copies = self.outboxes.close().await;
+        let last_copies = self.replica_tracker.close().await;
         (is_drained && last_copies.is_empty()).then_some(self.files)
     }
 }

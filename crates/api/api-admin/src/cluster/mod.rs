@@ -19,7 +19,7 @@ use tandem_control_plane::{
 };
 use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use tandem_membership::promotion::promote;
-use tandem_outbox::Outboxes;
+use tandem_replicas::ReplicaTracker;
 use tandem_wire::admin as wire;
 use tokio::time::timeout;
 
@@ -37,7 +37,7 @@ const LEADER_TIMEOUT: Duration = Duration::from_millis(500);
 pub(crate) struct ClusterService {
     plane: ControlPlane,
     nodes: Arc<Nodes>,
-    outboxes: Arc<Outboxes>,
+    replica_tracker: Arc<ReplicaTracker>,
     commands: Commands,
     forwarder: Forwarder,
     regions: RegionService,
@@ -50,7 +50,7 @@ impl ClusterService {
         Self {
             plane: handles.plane.clone(),
             nodes: handles.membership.nodes.clone(),
-            outboxes: Arc::clone(&handles.outboxes),
+            replica_tracker: Arc::clone(&handles.replica_tracker),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             regions: RegionService::new(handles),
@@ -166,7 +166,7 @@ impl ClusterService {
         let node = valid_node_id(request.node_id)?;
         // Any other node forwards the request to the leader.
         if !request.force && self.plane.leader() == Leader::Here {
-            self.outboxes
+            self.replica_tracker
                 .check_removal(node)
                 .await
                 .map_err(|last_copy| {

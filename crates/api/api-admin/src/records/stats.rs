@@ -15,7 +15,7 @@ use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers,
 use tandem_catalog::Catalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Blame, ProjectId, ProjectScope};
-use tandem_outbox::Outboxes;
+use tandem_replicas::ReplicaTracker;
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 use tandem_wire::well_known::Timestamp;
@@ -31,7 +31,7 @@ const MAX_GROUPS: usize = 1_000;
 pub(crate) struct StatsService {
     plane: ControlPlane,
     records: RecordPeers,
-    outboxes: Arc<Outboxes>,
+    replica_tracker: Arc<ReplicaTracker>,
 }
 
 impl StatsService {
@@ -39,7 +39,7 @@ impl StatsService {
         Self {
             plane: handles.plane.clone(),
             records: RecordPeers::new(store, Arc::clone(&handles.membership.nodes)),
-            outboxes: Arc::clone(&handles.outboxes),
+            replica_tracker: Arc::clone(&handles.replica_tracker),
         }
     }
 
@@ -88,7 +88,7 @@ impl StatsService {
                 limit_peaks(group, &whole);
             }
         }
-        let losses = self.outboxes.lost_records(tandem_model::Timestamp {
+        let losses = self.replica_tracker.lost_records(tandem_model::Timestamp {
             unix_nanos: period.since.saturating_mul(1_000_000_000),
         });
         let problems: BTreeSet<_> = total

@@ -23,7 +23,7 @@ use tandem_catalog::{Actor, AuditEntry, AuditedAction, Envelope, Event};
 use tandem_control_plane::ControlPlane;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{EventId, Timestamp};
-use tandem_outbox::{Content, Outbox};
+use tandem_replicas::{Content, ReplicatedData};
 use tandem_tasks::lock;
 use tokio::sync::watch;
 
@@ -80,9 +80,9 @@ impl Audit {
         (audit, Box::pin(task))
     }
 
-    /// The waiting entries as one of the node's outboxes.
+    /// The waiting entries, for the node's tracker of replicas.
     #[must_use]
-    pub fn outbox(&self) -> Arc<dyn Outbox> {
+    pub fn replicated_data(&self) -> Arc<dyn ReplicatedData> {
         Arc::new(self.clone())
     }
 
@@ -174,7 +174,7 @@ impl Audit {
     }
 }
 
-impl Outbox for Audit {
+impl ReplicatedData for Audit {
     fn content(&self) -> Content {
         Content::AuditEntries
     }

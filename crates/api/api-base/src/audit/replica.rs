@@ -7,7 +7,7 @@ use std::time::Duration;
 use tandem_catalog::Envelope;
 use tandem_control_plane::encode_envelope;
 use tandem_membership::nodes::Nodes;
-use tandem_outbox::Candidates;
+use tandem_replicas::Candidates;
 use tandem_tasks::lock;
 use tandem_wire::internal::CopyAuditRequest;
 use tokio::time::timeout;

@@ -26,9 +26,9 @@ use tandem_membership::Membership;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{IdSuffix, Residency, RoomName};
 use tandem_outbound::{Outbound, Ringer};
-use tandem_outbox::Outboxes;
 use tandem_recorder::{Format, PauseKeys, RecorderConfig};
 use tandem_registrar_io::phones::PhoneRegistry;
+use tandem_replicas::ReplicaTracker;
 use tandem_rooms::{
     Bridge, Cluster, Join, Joined, ParticipantKind, ParticipantSink, Replaces, RoomDefaults,
     RoomEvent, Rooms,
@@ -233,7 +233,8 @@ impl Servers {
             events: notifier.events().clone(),
             webhooks: notifier.webhooks().clone(),
             records: records.store().clone(),
-            outboxes: Outboxes::start(nodes(), dir.path(), 1, Duration::ZERO, &tasks).await,
+            replica_tracker: ReplicaTracker::start(nodes(), dir.path(), 1, Duration::ZERO, &tasks)
+                .await,
             membership: membership.clone(),
             ringer: Arc::new(Ringer::new(
                 Arc::clone(&outbound),

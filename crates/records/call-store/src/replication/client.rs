@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tandem_membership::nodes::Nodes;
-use tandem_outbox::Candidates;
 use tandem_peers::PeerChannel;
+use tandem_replicas::Candidates;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::records_client::RecordsClient;
 use tonic::{Response, Status};

@@ -26,7 +26,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_membership::nodes::Nodes;
-use tandem_outbox::Outbox;
+use tandem_replicas::ReplicatedData;
 use tandem_sip_trace::Capture;
 use tandem_tasks::TaskGroup;
 use tandem_wire::internal::records_server::RecordsServer;
@@ -129,9 +129,9 @@ impl Records {
         self.owner.store()
     }
 
-    /// The records as one of the node's outboxes.
+    /// The records, for the node's tracker of replicas.
     #[must_use]
-    pub fn outbox(&self) -> Arc<dyn Outbox> {
+    pub fn replicated_data(&self) -> Arc<dyn ReplicatedData> {
         Arc::clone(&self.repair) as _
     }
 

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use futures::future::BoxFuture;
 use tandem_membership::nodes::Incarnation;
-use tandem_outbox::{Availability, Candidates, Content, Outbox};
+use tandem_replicas::{Availability, Candidates, Content, ReplicatedData};
 use tandem_tasks::{Backoff, coarse_sleep, lock};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
@@ -270,7 +270,7 @@ impl History {
     }
 }
 
-impl Outbox for Repair {
+impl ReplicatedData for Repair {
     fn content(&self) -> Content {
         Content::CallRecords
     }

@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use tandem_membership::nodes::Admission;
 use tandem_model::Residency;
-use tandem_outbox::Candidates;
+use tandem_replicas::Candidates;
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
 use tokio::sync::RwLock;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
-use tandem_outbox::Candidates;
+use tandem_replicas::Candidates;
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
@@ -253,7 +253,7 @@ impl Routes {
 #[cfg(test)]
 mod tests {
     use tandem_model::Region;
-    use tandem_outbox::{Availability, Candidate};
+    use tandem_replicas::{Availability, Candidate};
 
     use super::*;
 

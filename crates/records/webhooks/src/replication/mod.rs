@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_membership::nodes::Nodes;
-use tandem_outbox::Outbox;
+use tandem_replicas::ReplicatedData;
 use tandem_tasks::TaskGroup;
 use tandem_wire::internal::webhook_copies_server::WebhookCopiesServer;
 
@@ -48,9 +48,9 @@ impl WebhookReplication {
         Self { replicas, tasks }
     }
 
-    /// The undelivered events as one of the node's outboxes.
+    /// The undelivered events, for the node's tracker of replicas.
     #[must_use]
-    pub fn outbox(&self) -> Arc<dyn Outbox> {
+    pub fn replicated_data(&self) -> Arc<dyn ReplicatedData> {
         Arc::clone(&self.replicas) as _
     }
 

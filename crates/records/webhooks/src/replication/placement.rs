@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tandem_catalog::Catalog;
 use tandem_model::{Region, Residency};
-use tandem_outbox::{Candidate, Candidates};
+use tandem_replicas::{Candidate, Candidates};
 
 /// Where a copy is, seen from its owner.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,7 +76,7 @@ pub(super) fn residency_of_events(catalog: &Catalog, region: Option<&Region>) ->
 
 #[cfg(test)]
 mod tests {
-    use tandem_outbox::Availability;
+    use tandem_replicas::Availability;
 
     use super::*;
 

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use futures::future::BoxFuture;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{Residency, Revision};
-use tandem_outbox::{Availability, Candidate, Candidates, Content, Outbox};
+use tandem_replicas::{Availability, Candidate, Candidates, Content, ReplicatedData};
 use tandem_tasks::{coarse_sleep, lock};
 use tandem_telemetry::instruments;
 use tokio::time::sleep;
@@ -124,7 +124,7 @@ impl Replicas {
     }
 }
 
-impl Outbox for Replicas {
+impl ReplicatedData for Replicas {
     fn content(&self) -> Content {
         Content::WebhookEvents
     }

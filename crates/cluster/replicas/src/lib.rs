@@ -1,23 +1,23 @@
 //! Keeps one promise for all data that a node stores outside the log: it has a copy at a second node, it is handed on when
 //! the node leaves, and its last copy is not removed by accident.
 //!
-//! Call records, webhook events and audit entries each implement [`Outbox`], and choose their replica among the
-//! [`Candidates`]. [`Outboxes`] tells the Raft voters where the copies are; read it first.
+//! Call records, webhook events and audit entries each implement [`ReplicatedData`], and choose their replica among the
+//! [`Candidates`]. [`ReplicaTracker`] tells the Raft voters where the copies are; read it first.
 
 mod candidates;
-mod outboxes;
 mod reports;
 mod service;
+mod tracker;
 
 use std::collections::BTreeSet;
 
 use futures::future::BoxFuture;
 
 pub use candidates::{Availability, Candidate, Candidates};
-pub use outboxes::{LastCopy, Outboxes};
-pub use service::OutboxService;
+pub use service::TrackerService;
+pub use tracker::{LastCopy, ReplicaTracker};
 
-/// The data in an [`Outbox`].
+/// The kinds of [`ReplicatedData`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Content {
     /// With their traces, their statistics and the index of recordings.
@@ -40,9 +40,9 @@ impl Content {
     }
 }
 
-/// Data on this node's disk that must survive the node. Register it with [`Outboxes::add`].
-pub trait Outbox: Send + Sync {
-    /// The kind of data in this outbox.
+/// Data on this node's disk that must survive the node. Register it with [`ReplicaTracker::add`].
+pub trait ReplicatedData: Send + Sync {
+    /// The kind of this data.
     fn content(&self) -> Content;
 
     /// Whether some of the data has no copy at another node, and gets none in the next moment.

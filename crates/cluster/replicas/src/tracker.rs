@@ -1,6 +1,6 @@
-//! The outboxes of one node, and what it knows of those of the others.
+//! Tracks where the copies of each node's data are.
 //!
-//! An *outbox* is data on a node's disk, outside the log, that needs a copy at a second node. Each node sends the Raft
+//! Some data on a node's disk is outside the log, and needs a copy at a second node. Each node sends the Raft
 //! voters a *report*: which databases have its other copies, and which kinds of data have none. So the leader can
 //! refuse to remove a member that has the last copy of some data, even while that member is down.
 
@@ -22,7 +22,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use crate::reports::Reports;
-use crate::{Availability, Candidates, Outbox};
+use crate::{Availability, Candidates, ReplicatedData};
 
 /// How often a node looks whether its report has changed. Nothing is sent unless it has.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
@@ -33,10 +33,10 @@ const REMOVAL_TIMEOUT: Duration = Duration::from_secs(1);
 /// A node that is still a member this long after it was asked to leave takes calls again: its removal has failed.
 const REMOVAL_DRAIN_TIME: Duration = Duration::from_secs(15);
 
-/// All data of a node that needs a replica.
-pub struct Outboxes {
+/// Reports the replicas of this node's data to the voters, and guards the last copies of all nodes.
+pub struct ReplicaTracker {
     nodes: Arc<Nodes>,
-    outboxes: Mutex<Vec<Arc<dyn Outbox>>>,
+    data: Mutex<Vec<Arc<dyn ReplicatedData>>>,
     own: Mutex<ReplicaReport>,
     /// At a voter those of all nodes, and else only this node's.
     reports: Mutex<Reports>,
@@ -65,7 +65,7 @@ fn remedy(is_running: bool) -> &'static str {
 /// The reports that each voter's process has received from this node.
 type Delivered = BTreeMap<NodeId, (Option<Incarnation>, Reports)>;
 
-impl Outboxes {
+impl ReplicaTracker {
     /// Reads the saved reports from `dir`, and starts the task that exchanges them. `database` is the random id of this
     /// node's database of call records, and `retention` the time for which that keeps their statistics.
     pub async fn start(
@@ -81,38 +81,38 @@ impl Outboxes {
             database,
             ..ReplicaReport::default()
         };
-        let outboxes = Arc::new(Self {
+        let tracker = Arc::new(Self {
             nodes,
-            outboxes: Mutex::default(),
+            data: Mutex::default(),
             own: Mutex::new(own),
             drained_at: Mutex::default(),
             reports: Mutex::new(read(&path).await),
             retention,
         });
-        if outboxes.nodes.plane().cluster().is_some() {
+        if tracker.nodes.plane().cluster().is_some() {
             tasks.spawn(
                 "reports of replicas",
-                Arc::clone(&outboxes).keep_reporting(path),
+                Arc::clone(&tracker).keep_reporting(path),
             );
         }
-        outboxes
+        tracker
     }
 
-    /// Includes an outbox in this node's reports and hand-overs.
-    pub fn add(&self, outbox: Arc<dyn Outbox>) {
-        lock(&self.outboxes).push(outbox);
+    /// Includes `data` in this node's reports and hand-overs.
+    pub fn add(&self, data: Arc<dyn ReplicatedData>) {
+        lock(&self.data).push(data);
     }
 
-    /// Has all outboxes copy the data whose other copy is at no running node, for at most `time_limit`.
+    /// Copies all data whose other copy is at no running node, for at most `time_limit`.
     pub async fn hand_over(&self, time_limit: Duration) {
-        let outboxes = lock(&self.outboxes).clone();
-        let all = join_all(outboxes.iter().map(|outbox| outbox.hand_over()));
+        let all_data = lock(&self.data).clone();
+        let all = join_all(all_data.iter().map(|data| data.hand_over()));
         if timeout(time_limit, all).await.is_err() {
             tracing::debug!(?time_limit, "not all outboxes were handed on in time");
         }
     }
 
-    /// Sends the voters this node's last report, and lets go of the outboxes. Call it after they have stopped.
+    /// Sends the voters this node's last report, and lets go of the data. Call it after its writers have stopped.
     /// Returns the kinds of data of which the node has the last copy.
     pub async fn close(&self) -> Vec<String> {
         let last_copies = self.own_report().last_copies;
@@ -122,7 +122,7 @@ impl Outboxes {
             }
             self.inform_voters(&mut Delivered::new()).await;
         }
-        lock(&self.outboxes).clear();
+        lock(&self.data).clear();
         last_copies
     }
 
@@ -256,17 +256,14 @@ impl Outboxes {
             .ok()
     }
 
-    /// Updates this node's report from its outboxes, and returns it. Its time changes only with its content.
+    /// Updates this node's report from its data, and returns it. Its time changes only with its content.
     fn own_report(&self) -> ReplicaReport {
-        let outboxes = lock(&self.outboxes).clone();
-        let replicas: BTreeSet<u64> = outboxes
+        let all_data = lock(&self.data).clone();
+        let replicas: BTreeSet<u64> = all_data.iter().flat_map(|data| data.replicas()).collect();
+        let last_copies = all_data
             .iter()
-            .flat_map(|outbox| outbox.replicas())
-            .collect();
-        let last_copies = outboxes
-            .iter()
-            .filter(|outbox| outbox.has_last_copies())
-            .map(|outbox| outbox.content().name().to_owned());
+            .filter(|data| data.has_last_copies())
+            .map(|data| data.content().name().to_owned());
         let mut own = lock(&self.own);
         let current = ReplicaReport {
             replicas: replicas.into_iter().collect(),
@@ -303,7 +300,7 @@ impl Outboxes {
         let mut delivered = Delivered::new();
         let mut saved = lock(&self.reports).clone();
         loop {
-            // First, so that the outboxes are added before the first report.
+            // First, so that all data is added before the first report.
             coarse_sleep(REPORT_INTERVAL).await;
             self.resume_after_failed_removal();
             let reports = self.inform_voters(&mut delivered).await;

@@ -7,30 +7,30 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::outboxes_server::{self, OutboxesServer};
 use tonic::{Request, Response, Status};
 
-use crate::Outboxes;
+use crate::ReplicaTracker;
 
-/// Serves `tandem.internal.v1.Outboxes`.
-pub struct OutboxService(Weak<Outboxes>);
+/// Serves `tandem.internal.v1.Outboxes`. The service keeps that name, because nodes of released versions call it.
+pub struct TrackerService(Weak<ReplicaTracker>);
 
-impl Outboxes {
+impl ReplicaTracker {
     /// The service for other nodes.
     #[must_use]
-    pub fn server(self: &Arc<Self>) -> OutboxesServer<OutboxService> {
-        OutboxesServer::new(OutboxService(Arc::downgrade(self)))
+    pub fn server(self: &Arc<Self>) -> OutboxesServer<TrackerService> {
+        OutboxesServer::new(TrackerService(Arc::downgrade(self)))
     }
 }
 
-impl outboxes_server::Outboxes for OutboxService {
+impl outboxes_server::Outboxes for TrackerService {
     async fn report(
         &self,
         request: Request<wire::ReplicaReports>,
     ) -> Result<Response<wire::ReportReply>, Status> {
-        let outboxes = upgrade(&self.0)?;
+        let tracker = upgrade(&self.0)?;
         // The report of a sender that is no member yet would count as that of a node which has left.
-        if !outboxes.is_member(Sender::of(&request)?.node) {
+        if !tracker.is_member(Sender::of(&request)?.node) {
             return Err(Status::failed_precondition("the sender is no member yet"));
         }
-        outboxes.merge(request.into_inner().reports);
+        tracker.merge(request.into_inner().reports);
         Ok(Response::new(wire::ReportReply {}))
     }
 
