@@ -284,9 +284,9 @@ impl Engine {
                 self.with(leg, |leg| leg.pause_sending(is_paused))
             }
             Command::ChangePort(leg, change) => self.change_port(leg, *change),
-            Command::Join(leg, mix) => self.place(leg, Route::Mix(mix)),
-            Command::Leave(leg) => self.place(leg, Route::Alone),
-            Command::Echo(leg) => self.place(leg, Route::Echo),
+            Command::Join(leg, mix) => self.set_route(leg, Route::Mix(mix)),
+            Command::Leave(leg) => self.set_route(leg, Route::Alone),
+            Command::Echo(leg) => self.set_route(leg, Route::Echo),
             Command::Play(leg, clip) => self.with(leg, |leg| leg.transcoder_mut().queue(clip)),
             Command::Music(leg, music) => {
                 self.with(leg, |leg| leg.transcoder_mut().set_music(music))
@@ -384,7 +384,7 @@ impl Engine {
         });
         // On the room's node, the leg has a new gateway and stays in its mix.
         if is_at_gateway {
-            self.place(id, Route::Relayed);
+            self.set_route(id, Route::Relayed);
         }
     }
 
@@ -421,7 +421,7 @@ impl Engine {
             && !sockets.is_shared()
         {
             let rtp = sockets.rtp();
-            rtp.last_use().peer = Some((leg.peer(), now + self.config.quarantine));
+            rtp.last_use().peer = Some((leg.peer_address(), now + self.config.quarantine));
             self.table.end(rtp.id(), leg.cookie(), now);
         }
     }
@@ -453,7 +453,7 @@ impl Engine {
 
     /// Removes a leg from its mix and from this shard.
     fn take(&mut self, id: LegId) -> Option<Box<Leg>> {
-        self.place(id, Route::Alone);
+        self.set_route(id, Route::Alone);
         let index = self.index_by_leg.remove(&id)?;
         remove(&mut self.slots[index % SLOTS].solos, index);
         self.free.push(index);
@@ -469,15 +469,15 @@ impl Engine {
     }
 
     /// Changes where a leg's audio goes.
-    fn place(&mut self, id: LegId, place: Route) {
+    fn set_route(&mut self, id: LegId, route: Route) {
         let Some(index) = self.index_by_leg.get(&id).copied() else {
             return;
         };
         let Some(leg) = self.legs[index].as_mut() else {
             return;
         };
-        let old = leg.replace_place(place);
-        if old == place {
+        let old = leg.replace_route(route);
+        if old == route {
             return;
         }
         // The link to the former room's node would time out, and end the call.
@@ -501,7 +501,7 @@ impl Engine {
                 }
             }
         }
-        match place {
+        match route {
             Route::Alone | Route::Echo | Route::Relayed => {
                 self.slots[index % SLOTS].solos.push(index);
             }

@@ -94,7 +94,7 @@ pub(crate) struct Leg {
     id: LegId,
     /// Chosen by the opener of the leg, and returned with every event.
     cookie: u64,
-    place: Route,
+    route: Route,
     transcoder: Transcoder,
     /// The RTP and RTCP ports. `None` if the caller is connected to another node.
     sockets: Option<LegSockets>,
@@ -170,7 +170,7 @@ impl Leg {
         Self {
             id,
             cookie: config.cookie,
-            place: Route::Alone,
+            route: Route::Alone,
             transcoder: Transcoder::new(stream.codec, stream.opus),
             sockets: Some(LegSockets::new(reservation)),
             ends: None,
@@ -214,7 +214,7 @@ impl Leg {
         Self {
             id,
             cookie: 0,
-            place: Route::Alone,
+            route: Route::Alone,
             transcoder: Transcoder::new(codec, stream.opus),
             sockets: None,
             ends: None,
@@ -298,16 +298,16 @@ impl Leg {
         self.cookie
     }
 
-    pub(crate) fn place(&self) -> Route {
-        self.place
+    pub(crate) fn route(&self) -> Route {
+        self.route
     }
 
     /// Sets where the audio goes, and returns the former route. A change ends the leg's direct path.
-    pub(crate) fn replace_place(&mut self, place: Route) -> Route {
-        if place != self.place {
+    pub(crate) fn replace_route(&mut self, route: Route) -> Route {
+        if route != self.route {
             self.end_direct();
         }
-        std::mem::replace(&mut self.place, place)
+        std::mem::replace(&mut self.route, route)
     }
 
     pub(crate) fn transcoder(&self) -> &Transcoder {

@@ -231,12 +231,12 @@ fn moving_legs_lose_no_command() {
         for (id, expected) in &expected {
             let (shard, leg) = world.leg(*id).expect("an open leg is on one shard");
             let found = Expected {
-                place: leg.place(),
+                place: leg.route(),
                 is_started: leg.may_play(),
                 is_prompting: leg.transcoder().is_prompting(),
             };
             assert_eq!(found, *expected, "seed {seed}, {id:?}");
-            if let Route::Mix(mix) = leg.place() {
+            if let Route::Mix(mix) = leg.route() {
                 assert_eq!(shard as u64, mix.0 % SHARDS as u64, "seed {seed}, {id:?}");
             }
         }
@@ -256,7 +256,7 @@ fn last_of_several_moves_wins() {
     while world.step(1) {}
     world.settle();
     let (shard, leg) = world.leg(leg).expect("the leg is open");
-    assert_eq!((shard, leg.place()), (1, Route::Mix(MixId(1))));
+    assert_eq!((shard, leg.route()), (1, Route::Mix(MixId(1))));
 }
 
 #[test]

@@ -80,7 +80,7 @@ impl Leg {
     /// Gives an audio packet of the peer to its track, unless the room hears the peer altered.
     pub(super) fn forward_to_track(&mut self, packet: &RtpPacket<'_>, now: Instant) {
         let Some(track) = &mut self.track else { return };
-        if matches!(self.place, Route::Mix(_)) && !self.transcoder.suppresses_noise() {
+        if matches!(self.route, Route::Mix(_)) && !self.transcoder.suppresses_noise() {
             track.forward(self.stream.codec, packet, now);
         } else {
             track.withhold();

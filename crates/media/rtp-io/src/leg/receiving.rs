@@ -96,7 +96,7 @@ impl Leg {
         }
         // When ports are scarce, a port is used again before its quarantine is over. The peer of the former call may
         // still be sending.
-        if source != self.peer()
+        if source != self.peer_address()
             && let Some(sockets) = &self.sockets
             && sockets.rtp().is_former_peer(source, now)
         {
@@ -250,7 +250,7 @@ impl Leg {
         if self.receiving.has_backlog {
             return Received::Audio;
         }
-        let relay = self.relay.as_mut().filter(|_| self.place == Route::Relayed);
+        let relay = self.relay.as_mut().filter(|_| self.route == Route::Relayed);
         if kind == Kind::Noise {
             match relay {
                 Some(relay) => relay.relay_packet(format, relay::Kind::Noise, packet, now),
@@ -294,7 +294,7 @@ impl Leg {
     }
 
     /// The source of the peer's packets, or else its signalled address.
-    pub(crate) fn peer(&self) -> SocketAddr {
+    pub(crate) fn peer_address(&self) -> SocketAddr {
         self.latch.target()
     }
 }

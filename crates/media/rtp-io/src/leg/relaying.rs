@@ -108,7 +108,7 @@ impl Leg {
             let is_playable =
                 frame.format.codec == self.stream.codec && self.stream.direction.sends();
             let is_audio = is_playable && frame.kind == relay::Kind::Audio;
-            if self.place == Route::Relayed && is_audio && self.is_open {
+            if self.route == Route::Relayed && is_audio && self.is_open {
                 self.forward_to_caller(frame);
             }
             return;

@@ -66,7 +66,7 @@ impl Leg {
 
     /// Gives a frame of a room on another node to the stream.
     pub(super) fn forward_to_stream(&mut self, frame: &Frame, now: Instant) {
-        let is_audio = self.place == Route::Relayed && frame.kind == Kind::Audio;
+        let is_audio = self.route == Route::Relayed && frame.kind == Kind::Audio;
         let Some(ends) = self.ends.as_mut().filter(|_| is_audio) else {
             return;
         };

@@ -112,7 +112,7 @@ impl Call {
         let port = ports.reserve(HOST, HOST).unwrap();
         let mut phone = Leg::new(LegId(0), port, &config, &MediaConfig::default(), now);
         phone.start(now);
-        phone.replace_place(Route::Mix(MixId(1)));
+        phone.replace_route(Route::Mix(MixId(1)));
         let (stream, bot) = stream(LegId(1), audio, now);
         Self {
             peer,
@@ -177,7 +177,7 @@ fn stream(id: LegId, audio: StreamAudio, now: Instant) -> (Leg, Arc<Bot>) {
     let bot = Arc::new(Bot::default());
     let ends = StreamEnds::new(audio, bot.clone(), bot.clone(), Arc::new(IgnoredEvents));
     let mut leg = Leg::of_stream(id, Box::new(ends), now);
-    leg.replace_place(Route::Mix(MixId(1)));
+    leg.replace_route(Route::Mix(MixId(1)));
     (leg, bot)
 }
 
@@ -252,7 +252,7 @@ fn sinks_get_silence_without_packets_and_on_hold() {
 #[test]
 fn lone_stream_is_fed_and_pulled() {
     let mut call = Call::new(Codec::Pcmu, StreamAudio::Pcmu);
-    call.stream.replace_place(Route::Alone);
+    call.stream.replace_route(Route::Alone);
     call.bot.say(&all_octets(320));
     call.mixer.solo(&mut call.stream, call.now);
     assert_eq!(call.bot.take_heard(), SILENCE);
@@ -371,7 +371,7 @@ fn recording_of_a_leg_is_continuous_across_its_paths() {
         let mut said: Vec<i16> = Vec::new();
         let room = Route::Mix(MixId(1));
         for place in [Route::Alone, Route::Echo, Route::Relayed, room] {
-            call.phone.replace_place(place);
+            call.phone.replace_route(place);
             for frame in 0..20 {
                 let mut packet = call.peer.tone_packet(call.peer.timestamp());
                 let payload = RtpPacket::parse(&packet).unwrap().payload;
