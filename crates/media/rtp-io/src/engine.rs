@@ -284,7 +284,7 @@ impl Engine {
                 self.with(leg, |leg| leg.pause_sending(is_paused))
             }
             Command::ChangePort(leg, change) => self.change_port(leg, *change),
-            Command::Join(leg, mix) => self.set_route(leg, Route::Mix(mix)),
+            Command::Join(leg, mix) => self.set_route(leg, Route::from_mix(mix)),
             Command::Leave(leg) => self.set_route(leg, Route::Alone),
             Command::Echo(leg) => self.set_route(leg, Route::Echo),
             Command::Play(leg, clip) => self.with(leg, |leg| leg.transcoder_mut().queue(clip)),
@@ -377,14 +377,10 @@ impl Engine {
 
     /// Relays the leg's audio to and from another node.
     fn attach(&mut self, id: LegId, end: RelayEnd, now: Instant) {
-        let mut is_at_gateway = false;
-        self.with(id, |leg| {
-            leg.attach(end, now);
-            is_at_gateway = leg.sockets().is_some() || leg.is_stream();
-        });
-        // On the room's node, the leg has a new gateway and stays in its mix.
-        if is_at_gateway {
-            self.set_route(id, Route::Relayed);
+        let mut route = None;
+        self.with(id, |leg| route = leg.attach(end, now));
+        if let Some(route) = route {
+            self.set_route(id, route);
         }
     }
 
@@ -476,19 +472,16 @@ impl Engine {
         let Some(leg) = self.legs[index].as_mut() else {
             return;
         };
-        let old = leg.replace_route(route);
-        if old == route {
+        let mix = route.mix();
+        let Some(old) = leg.replace_route(route) else {
             return;
+        };
+        if let Route::Relayed(link) = &old {
+            leg.detach(link, Instant::now());
         }
-        // The link to the former room's node would time out, and end the call.
-        if old == Route::Relayed {
-            leg.detach(Instant::now());
-        }
-        match old {
-            Route::Alone | Route::Echo | Route::Relayed => {
-                remove(&mut self.slots[index % SLOTS].solos, index)
-            }
-            Route::Mix(mix) => {
+        match old.mix() {
+            None => remove(&mut self.slots[index % SLOTS].solos, index),
+            Some(mix) => {
                 let mixes = &mut self.slots[slot_of(mix, self.config.shards)].mixes;
                 if let Some(members) = mixes.get_mut(&mix) {
                     members.retain(|other| *other != index);
@@ -501,11 +494,9 @@ impl Engine {
                 }
             }
         }
-        match route {
-            Route::Alone | Route::Echo | Route::Relayed => {
-                self.slots[index % SLOTS].solos.push(index);
-            }
-            Route::Mix(mix) => self.slots[slot_of(mix, self.config.shards)]
+        match mix {
+            None => self.slots[index % SLOTS].solos.push(index),
+            Some(mix) => self.slots[slot_of(mix, self.config.shards)]
                 .mixes
                 .entry(mix)
                 .or_default()

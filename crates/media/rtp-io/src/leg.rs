@@ -1,21 +1,21 @@
 //! The audio of one call. [`Leg`] has the parts, and each module below has one way in which audio passes through them.
 //!
-//! The *peer* is the source and destination of that audio. There are four kinds: a phone or carrier, for which the leg
-//! has `sockets`; a caller on another node, reached through `relay`; the track of a WebRTC participant, which has a
-//! `relay` without another node and is only heard; and a *stream*, a program such as a bot, which has `ends`. A call
-//! whose room is on another node has two legs: one with sockets and a `relay` on the caller's *gateway*, and one on the
-//! room's node.
+//! The [`Peer`] is the source and destination of that audio, and the [`Route`] says where it goes. A call whose room is
+//! on another node has two legs: a phone with a relayed route on the caller's *gateway*, and a remote peer in a mix on
+//! the room's node.
 
 mod clock;
 mod dialling;
 mod direct;
 mod forwarding;
 mod mixing;
+mod peer;
 mod prefetch;
 mod receiving;
 mod recovery;
 mod relaying;
 mod reports;
+mod route;
 mod sending;
 mod streaming;
 mod webrtc;
@@ -29,8 +29,9 @@ use tandem_rtp_proto::{Codec, Signalling, SourceLatch, rtcp};
 
 use self::clock::Clock;
 use self::dialling::Dialler;
-use self::direct::{DirectSpeaker, Lead};
+use self::direct::Lead;
 use self::mixing::Unheard;
+use self::peer::Peer;
 use self::receiving::Receiving;
 use self::recovery::Condition;
 use self::sending::Sending;
@@ -40,7 +41,7 @@ use crate::detectors::{Detectors, Greeting};
 use crate::dropped::DropReason;
 use crate::event::LegReport;
 use crate::fork::Forks;
-use crate::id::{LegId, MixId};
+use crate::id::LegId;
 use crate::listener::ListenRequest;
 use crate::ports::Reservation;
 use crate::reception::Reception;
@@ -51,11 +52,11 @@ use crate::sent_audio::SentAudio;
 use crate::shared_port::Claim;
 use crate::sockets::LegSockets;
 use crate::stats::{LegStats, StatsDelta};
-use crate::stream::StreamEnds;
 use crate::track::TrackOutput;
 use crate::transcoder::Transcoder;
 
 pub(crate) use self::prefetch::Work;
+pub(crate) use self::route::Route;
 
 /// A placeholder for an unknown address; nothing is sent to it.
 const NOWHERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0);
@@ -94,18 +95,11 @@ pub(crate) struct Leg {
     id: LegId,
     /// Chosen by the opener of the leg, and returned with every event.
     cookie: u64,
+    peer: Peer,
     route: Route,
     transcoder: Transcoder,
-    /// The RTP and RTCP ports. `None` if the caller is connected to another node.
-    sockets: Option<LegSockets>,
-    /// `None` unless the peer is a stream.
-    ends: Option<Box<StreamEnds>>,
-    /// The connection to another node, if the leg is relayed.
-    relay: Option<Box<RelayLink>>,
     /// Sends the peer's audio to WebRTC participants, if there are any.
     track: Option<Box<TrackOutput>>,
-    /// `None` while the peer's frames are taken every 20 ms, and not as they arrive.
-    direct: Option<Box<DirectSpeaker>>,
     /// How far the frames sent on a direct path are ahead of the clock, or behind it.
     lead: Lead,
     forks: Forks,
@@ -127,19 +121,6 @@ pub(crate) struct Leg {
     unheard: Option<Box<Unheard>>,
     clock: Clock,
     stats: LegStats,
-}
-
-/// Where the audio of a leg goes.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Route {
-    /// Nowhere. The peer hears only prompts.
-    Alone,
-    /// Back to the peer.
-    Echo,
-    /// To the other legs of the mix.
-    Mix(MixId),
-    /// To the node that hosts the room.
-    Relayed,
 }
 
 /// The result of receiving a datagram.
@@ -167,81 +148,63 @@ impl Leg {
         now: Instant,
     ) -> Self {
         let stream = config.stream.unwrap_or(NOT_AGREED);
-        Self {
-            id,
-            cookie: config.cookie,
-            route: Route::Alone,
-            transcoder: Transcoder::new(stream.codec, stream.opus),
-            sockets: Some(LegSockets::new(reservation)),
-            ends: None,
-            relay: None,
-            track: None,
-            direct: None,
-            lead: Lead::default(),
-            forks: Forks::default(),
-            stream,
-            secure: stream.srtp.map(Security::sdes),
-            latch: latch(&stream, config.signalling),
-            reception: None,
-            sending: Sending::new(&stream, config.drops_audio_during_dtmf),
-            dialler: None,
-            receiving: Receiving::new(config.detects_dtmf),
-            detectors: Detectors::default(),
-            is_open: false,
-            condition: Condition::default(),
-            unheard: None,
-            clock: Clock::new(
-                config.media_timeout,
-                defaults,
-                // The first report may be sent after half the interval (RFC 3550 §6.2).
-                now + rtcp::interval(rand::random()) / 2,
-            ),
-            stats: LegStats::default(),
-        }
+        // The first report may be sent after half the interval (RFC 3550 §6.2).
+        let report_at = now + rtcp::interval(rand::random()) / 2;
+        let clock = Clock::new(config.media_timeout, defaults, report_at);
+        let peer = Peer::Phone(LegSockets::new(reservation));
+        let mut leg = Self::from_peer(id, peer, stream, clock);
+        leg.cookie = config.cookie;
+        leg.secure = stream.srtp.map(Security::sdes);
+        leg.latch.trust(config.signalling);
+        leg.latch.set_withheld(stream.is_withheld);
+        leg.latch.set_encrypted(stream.srtp.is_some());
+        leg.sending.drops_audio_during_dtmf = config.drops_audio_during_dtmf;
+        leg.receiving = Receiving::new(config.detects_dtmf);
+        leg.is_open = false;
+        leg
     }
 
     /// A leg whose caller is connected to another node. It sends and receives immediately.
     pub(crate) fn relayed(id: LegId, begin: RelayedLeg, now: Instant) -> Self {
-        let peer = begin.end.as_ref().map_or(NOWHERE, RelayEnd::peer);
-        let mut leg = Self::without_sockets(id, begin.codec, peer, now);
+        let address = begin.end.as_ref().map_or(NOWHERE, RelayEnd::peer);
+        let stream = AudioStream::plain(begin.codec, address);
+        let link = Box::new(RelayLink::new(begin.end, Some(begin.events), now));
+        let mut leg = Self::from_peer(id, Peer::Remote(link), stream, Clock::of_relayed(now));
         leg.cookie = begin.cookie;
-        leg.relay = Some(Box::new(RelayLink::new(begin.end, Some(begin.events), now)));
         leg
     }
 
-    fn without_sockets(id: LegId, codec: Codec, peer: SocketAddr, now: Instant) -> Self {
-        let stream = AudioStream::plain(codec, peer);
+    /// An open leg without encryption, outside any mix.
+    fn from_peer(id: LegId, peer: Peer, stream: AudioStream, clock: Clock) -> Self {
         Self {
             id,
             cookie: 0,
+            peer,
             route: Route::Alone,
-            transcoder: Transcoder::new(codec, stream.opus),
-            sockets: None,
-            ends: None,
-            relay: None,
+            transcoder: Transcoder::new(stream.codec, stream.opus),
             track: None,
-            direct: None,
             lead: Lead::default(),
             forks: Forks::default(),
             stream,
             secure: None,
-            latch: SourceLatch::new(peer),
+            latch: SourceLatch::new(stream.remote),
             reception: None,
-            sending: Sending::new(&stream, false),
+            sending: Sending::new(&stream),
             dialler: None,
             receiving: Receiving::new(Some(false)),
             detectors: Detectors::default(),
             is_open: true,
             condition: Condition::default(),
             unheard: None,
-            clock: Clock::of_relayed(now),
+            clock,
             stats: LegStats::default(),
         }
     }
 
     /// Stands in for a leg that has panicked while it was opened, so that its owner can close it.
     pub(crate) fn failed(id: LegId, cookie: u64, now: Instant) -> Self {
-        let mut leg = Self::without_sockets(id, Codec::Pcmu, NOWHERE, now);
+        let stream = AudioStream::plain(Codec::Pcmu, NOWHERE);
+        let mut leg = Self::from_peer(id, Peer::Lost, stream, Clock::of_relayed(now));
         leg.cookie = cookie;
         leg.fail(now);
         leg
@@ -262,27 +225,31 @@ impl Leg {
     /// Gives the leg of a track, a stream or a relayed caller new codecs and buffers after its first panic. Returns `false`
     /// after a later one, and for the leg of a SIP call of this node, because that call ends.
     pub(crate) fn try_restart(&mut self) -> bool {
-        if self.sockets.is_some() || !self.condition.try_restart() {
+        if self.peer.is_phone() || !self.condition.try_restart() {
             return false;
         }
-        self.direct = None;
+        self.end_direct();
         self.reception = None;
         self.transcoder.change(self.stream.codec, self.stream.opus);
         true
     }
 
     /// Drops every part through which audio passes. What is left behaves like a track without packets, and keeps its
-    /// place, its statistics and the receiver of its events.
+    /// route, its statistics and the receiver of its events.
     pub(crate) fn fail(&mut self, now: Instant) {
         let events = self.own_events().cloned();
-        self.relay = Some(Box::new(RelayLink::new(None, events, now)));
+        let link = Box::new(RelayLink::new(None, events, now));
+        self.peer = if let Route::Relayed(former) = &mut self.route {
+            *former = link;
+            Peer::Lost
+        } else {
+            Peer::Remote(link)
+        };
         self.condition.fail();
         self.is_open = false;
-        self.sockets = None;
         self.secure = None;
-        self.ends = None;
         self.track = None;
-        self.direct = None;
+        self.end_direct();
         self.reception = None;
         self.dialler = None;
         self.forks = Forks::default();
@@ -298,16 +265,15 @@ impl Leg {
         self.cookie
     }
 
-    pub(crate) fn route(&self) -> Route {
-        self.route
+    pub(crate) fn route(&self) -> &Route {
+        &self.route
     }
 
-    /// Sets where the audio goes, and returns the former route. A change ends the leg's direct path.
-    pub(crate) fn replace_route(&mut self, route: Route) -> Route {
-        if route != self.route {
-            self.end_direct();
-        }
-        std::mem::replace(&mut self.route, route)
+    /// Sets where the audio goes, and returns the former route. If both have the same destination, the leg keeps the
+    /// former one with its state, and the result is `None`.
+    pub(crate) fn replace_route(&mut self, route: Route) -> Option<Route> {
+        (!self.route.has_same_destination(&route))
+            .then(|| std::mem::replace(&mut self.route, route))
     }
 
     pub(crate) fn transcoder(&self) -> &Transcoder {
@@ -322,13 +288,13 @@ impl Leg {
         &mut self.forks
     }
 
-    /// `None` if the caller is connected to another node.
+    /// `None` unless the peer is a phone.
     pub(crate) fn sockets(&self) -> Option<&LegSockets> {
-        self.sockets.as_ref()
+        self.peer.sockets()
     }
 
     pub(crate) fn sockets_mut(&mut self) -> Option<&mut LegSockets> {
-        self.sockets.as_mut()
+        self.peer.sockets_mut()
     }
 
     pub(crate) fn pause_sending(&mut self, is_paused: bool) {
@@ -337,7 +303,7 @@ impl Leg {
 
     /// Sends further packets with the batch of a shard.
     pub(crate) fn set_batch(&mut self, batch: &SendBatch) {
-        if let Some(sockets) = &mut self.sockets {
+        if let Some(sockets) = self.sockets_mut() {
             sockets.batch = Some(batch.clone());
         }
     }
@@ -415,7 +381,7 @@ impl Leg {
 
     /// The leg's entry in the directory of the port that many calls share; `None` if it has a port of its own.
     fn claim(&self) -> Option<&Claim> {
-        self.sockets.as_ref()?.claim()
+        self.sockets()?.claim()
     }
 
     /// Applies a new session description. If it differs, the source of the media must be verified again.
@@ -466,13 +432,13 @@ impl Leg {
     /// Returns the length of the peer's silence each time it reaches its timeout.
     pub(crate) fn silence(&mut self, config: &MediaConfig, now: Instant) -> Option<Duration> {
         // The silence of a relayed caller is measured by its gateway.
-        self.sockets.as_ref()?;
+        self.sockets()?;
         self.clock.silence(self.stream.direction, config, now)
     }
 
     /// Whether RTP of the peer arrives; `None` if that has not changed since the last poll.
     pub(crate) fn poll_flow(&mut self) -> Option<bool> {
-        self.sockets.as_ref()?;
+        self.sockets()?;
         self.clock.poll_flow()
     }
 
@@ -527,15 +493,6 @@ impl Leg {
             peer: self.sending.audio.as_deref().and_then(SentAudio::report),
         }
     }
-}
-
-/// The source latch of a new leg.
-fn latch(stream: &AudioStream, signalling: Signalling) -> SourceLatch {
-    let mut latch = SourceLatch::new(stream.remote);
-    latch.trust(signalling);
-    latch.set_withheld(stream.is_withheld);
-    latch.set_encrypted(stream.srtp.is_some());
-    latch
 }
 
 #[cfg(test)]

@@ -56,18 +56,18 @@ fn mix_rate(legs: &[&mut Leg]) -> u32 {
 impl Mixer {
     /// Processes a leg without partners: it hears its own echo or silence.
     pub(crate) fn solo(&mut self, leg: &mut Leg, now: Instant) {
-        if leg.route() == Route::Relayed {
+        if let Route::Relayed(_) = leg.route() {
             leg.relay_signal(now);
             leg.relay_stream(now);
             leg.record_relayed(now);
             leg.end_frame();
             return;
         }
-        if leg.route() != Route::Alone && leg.transcoder().is_recorded() {
+        if !matches!(leg.route(), Route::Alone) && leg.transcoder().is_recorded() {
             let input = leg.next_frame(now);
             return self.room(&mut [leg], &[input], now);
         }
-        if leg.route() == Route::Echo && !leg.transcoder().is_prompting() {
+        if matches!(leg.route(), Route::Echo) && !leg.transcoder().is_prompting() {
             return leg.echo(now);
         }
         // The frame has no listener, but taking it drains the jitter buffer and detects DTMF tones.
@@ -156,7 +156,7 @@ impl Mixer {
     fn send_mix(&mut self, legs: &mut [&mut Leg]) {
         let mut audience = &mut Audience::default();
         if legs.len() >= MIN_PHONES
-            && let Route::Mix(mix) = legs[0].route()
+            && let Some(mix) = legs[0].route().mix()
         {
             audience = self.audiences.entry(mix).or_default();
             for (leg, own) in legs.iter_mut().zip(&self.voices) {
@@ -172,7 +172,9 @@ impl Mixer {
                 continue;
             }
             // In the echo room, the peer's own voice stays in its mix.
-            let own = own.as_deref().filter(|_| leg.route() != Route::Echo);
+            let own = own
+                .as_deref()
+                .filter(|_| !matches!(leg.route(), Route::Echo));
             let others = self.mix.voices() - usize::from(own.is_some());
             if others == 0 || leg.is_deaf() {
                 leg.send_frame(None);

@@ -73,7 +73,7 @@ impl Room {
         let port = ports.reserve(HOST, HOST).expect("a port");
         let mut phone = Leg::new(LegId(0), port, &config, &MediaConfig::default(), start);
         phone.start(start);
-        phone.replace_route(Route::Mix(MixId(1)));
+        phone.replace_route(Route::from_mix(MixId(1)));
         Self {
             phone,
             tracks: [1, 2].map(|id| track(LegId(id), start)),
@@ -211,7 +211,7 @@ fn track(id: LegId, now: Instant) -> Leg {
         events: Arc::new(Ignored),
     };
     let mut leg = Leg::relayed(id, opened, now);
-    leg.replace_route(Route::Mix(MixId(1)));
+    leg.replace_route(Route::from_mix(MixId(1)));
     leg
 }
 

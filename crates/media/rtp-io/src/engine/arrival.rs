@@ -63,7 +63,7 @@ impl Engine {
         // The listener may have left since the last slot.
         if let Some(other) = self.index_by_leg.get(&listener).copied()
             && let Ok([Some(speaker), Some(listener)]) = self.legs.get_disjoint_mut([index, other])
-            && speaker.route() == listener.route()
+            && speaker.route().mix() == listener.route().mix()
         {
             speaker.send_arrived(Some(listener), now);
             if listener.has_sinks() {

@@ -145,16 +145,33 @@ impl Shards {
     }
 }
 
+/// A route without its state.
+#[derive(Clone, Copy, PartialEq, Debug)]
+enum Place {
+    Alone,
+    Echo,
+    Mix(MixId),
+}
+
+fn place(leg: &Leg) -> Place {
+    match leg.route() {
+        Route::Alone => Place::Alone,
+        Route::Echo => Place::Echo,
+        route @ Route::Mix(_) => Place::Mix(route.mix().unwrap()),
+        Route::Relayed(_) => panic!("no leg is attached"),
+    }
+}
+
 /// The expected state of a leg.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Expected {
-    place: Route,
+    place: Place,
     is_started: bool,
     is_prompting: bool,
 }
 
 const NEW_LEG: Expected = Expected {
-    place: Route::Alone,
+    place: Place::Alone,
     is_started: false,
     is_prompting: false,
 };
@@ -163,11 +180,11 @@ const NEW_LEG: Expected = Expected {
 fn act(world: &Shards, leg: LegId, expected: &mut Expected, random: &mut StdRng) {
     match random.random_range(0..12) {
         0 => {
-            expected.place = Route::Alone;
+            expected.place = Place::Alone;
             world.router.send_to_leg(leg, Command::Leave(leg));
         }
         1 => {
-            expected.place = Route::Echo;
+            expected.place = Place::Echo;
             world.router.send_to_leg(leg, Command::Echo(leg));
         }
         2 => {
@@ -182,7 +199,7 @@ fn act(world: &Shards, leg: LegId, expected: &mut Expected, random: &mut StdRng)
         }
         _ => {
             let mix = MixId(random.random_range(0..6));
-            expected.place = Route::Mix(mix);
+            expected.place = Place::Mix(mix);
             world.router.join(leg, mix);
         }
     }
@@ -231,12 +248,12 @@ fn moving_legs_lose_no_command() {
         for (id, expected) in &expected {
             let (shard, leg) = world.leg(*id).expect("an open leg is on one shard");
             let found = Expected {
-                place: leg.route(),
+                place: place(leg),
                 is_started: leg.may_play(),
                 is_prompting: leg.transcoder().is_prompting(),
             };
             assert_eq!(found, *expected, "seed {seed}, {id:?}");
-            if let Route::Mix(mix) = leg.route() {
+            if let Place::Mix(mix) = found.place {
                 assert_eq!(shard as u64, mix.0 % SHARDS as u64, "seed {seed}, {id:?}");
             }
         }
@@ -256,7 +273,7 @@ fn last_of_several_moves_wins() {
     while world.step(1) {}
     world.settle();
     let (shard, leg) = world.leg(leg).expect("the leg is open");
-    assert_eq!((shard, leg.route()), (1, Route::Mix(MixId(1))));
+    assert_eq!((shard, place(leg)), (1, Place::Mix(MixId(1))));
 }
 
 #[test]

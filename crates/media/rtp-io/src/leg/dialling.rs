@@ -2,7 +2,7 @@
 
 use tandem_rtp_proto::{DialString, DtmfSender, DtmfTick};
 
-use super::Leg;
+use super::{Leg, Peer};
 
 /// The keys that wait to be sent. Created with the first key, because most calls have none.
 #[derive(Default)]
@@ -54,8 +54,8 @@ impl Leg {
         if is_sounding {
             self.sending.skip_awaited();
         }
-        match (tick.event, self.stream.sends.dtmf, &self.sockets) {
-            (Some(event), Some(payload_type), Some(_)) => {
+        match (tick.event, self.stream.sends.dtmf, &self.peer) {
+            (Some(event), Some(payload_type), Peer::Phone(_)) => {
                 if self.stream.direction.sends() {
                     self.send(|sender, to| sender.event(to, payload_type, &event));
                 }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use tandem_audio::PcmFrame;
 
-use super::Leg;
+use super::{Leg, Peer};
 use crate::LegId;
 use crate::allowance::Allowance;
 use crate::input::InputFrame;
@@ -85,24 +85,27 @@ impl Lead {
 impl Leg {
     /// Whether the track of this leg has sent something lately.
     pub(crate) fn is_speaker(&self, now: Instant) -> bool {
-        let relay = self.relay.as_ref().filter(|_| self.reception.is_some());
-        relay.is_some_and(|relay| relay.silence(now) < SPEAKER_TIME)
+        self.reception.is_some()
+            && matches!(&self.peer, Peer::Remote(link) if link.silence(now) < SPEAKER_TIME)
     }
 
     pub(crate) fn is_direct(&self) -> bool {
-        self.direct
-            .as_ref()
+        self.route
+            .direct()
             .is_some_and(|direct| direct.refill_frames == 0)
     }
 
     /// The leg that [`Self::send_arrived`] must be given.
     pub(crate) fn direct_listener(&self) -> Option<LegId> {
-        self.direct.as_ref()?.listener
+        self.route.direct()?.listener
     }
 
-    /// Begins or continues a direct path, every 20 ms.
+    /// Begins or continues a direct path in the leg's mix, every 20 ms.
     pub(crate) fn tick_direct(&mut self, mut listener: Option<&mut Self>, rate: u32, now: Instant) {
-        let direct = self.direct.get_or_insert_default();
+        let Some(member) = self.route.member_mut() else {
+            return;
+        };
+        let direct = member.direct.get_or_insert_default();
         direct.listener = listener.as_ref().map(|listener| listener.id);
         direct.is_paced = listener
             .as_ref()
@@ -129,7 +132,7 @@ impl Leg {
 
     /// Decodes the frames that are next in order, for the listener, the recorder and the track.
     pub(crate) fn send_arrived(&mut self, mut listener: Option<&mut Self>, now: Instant) {
-        let Some(rate) = self.direct.as_ref().map(|direct| direct.rate) else {
+        let Some(rate) = self.route.direct().map(|direct| direct.rate) else {
             return;
         };
         while let Some(input) = self.next_arrived_frame(now) {
@@ -162,7 +165,7 @@ impl Leg {
         if self.has_paused(now) || self.is_early(now) {
             return None;
         }
-        let direct = self.direct.as_mut()?;
+        let direct = self.route.direct_mut()?;
         let reception = self.reception.as_mut()?;
         if direct.allowance.is_spent() {
             return None;
@@ -188,7 +191,7 @@ impl Leg {
 
     /// Whether the next frame waits, so that the jitter of this leg does not reach its listener.
     fn is_early(&self, now: Instant) -> bool {
-        let is_paced = self.direct.as_ref().is_some_and(|direct| direct.is_paced);
+        let is_paced = self.route.direct().is_some_and(|direct| direct.is_paced);
         let reception = self.reception.as_ref().filter(|_| is_paced);
         reception.is_some_and(|reception| reception.jitter.is_early(now))
     }
@@ -203,7 +206,7 @@ impl Leg {
             self.count_frame(&input);
             let voice = self.decode_voice(&input, rate, now);
             listener.hear(self, &input, voice);
-            if let Some(direct) = &mut self.direct {
+            if let Some(direct) = self.route.direct_mut() {
                 direct.filled = direct.filled.saturating_add(1);
             }
         }
@@ -211,7 +214,7 @@ impl Leg {
 
     /// Lets the jitter buffer fill after a direct path. Returns whether a listener has to wait for that.
     pub(crate) fn refill_after_direct(&mut self, now: Instant) -> bool {
-        let Some(direct) = &mut self.direct else {
+        let Some(direct) = self.route.direct_mut() else {
             return false;
         };
         direct.refill_frames = direct.refill_frames.saturating_add(1);
@@ -224,7 +227,9 @@ impl Leg {
     }
 
     pub(crate) fn end_direct(&mut self) {
-        self.direct = None;
+        if let Some(member) = self.route.member_mut() {
+            member.direct = None;
+        }
     }
 }
 
@@ -242,7 +247,7 @@ impl Leg {
     /// Processes 20 ms in which a speaker's jitter buffer fills. A former listener is sent nothing, because silence
     /// would put a gap into the speaker's words.
     pub(crate) fn wait_for_refill(&mut self) {
-        if self.direct.is_some() {
+        if self.route.direct().is_some() {
             self.pass_frame();
         } else if self.hears_mix() && !self.transcoder.is_prompting() {
             self.send_frame(None);
@@ -282,7 +287,7 @@ impl Leg {
     }
 
     /// Whether a prompt or a key replaces the room's audio.
-    fn hears_own_audio(&self) -> bool {
+    pub(super) fn hears_own_audio(&self) -> bool {
         self.transcoder.is_prompting() || self.is_key_sounding()
     }
 }

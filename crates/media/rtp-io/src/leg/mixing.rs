@@ -122,6 +122,6 @@ impl Leg {
 
     /// Whether the room's mix must be encoded for this leg.
     pub(crate) fn hears_mix(&self) -> bool {
-        self.relay.as_ref().is_none_or(|relay| relay.plays_mix())
+        self.peer.hears_mix()
     }
 }

@@ -12,7 +12,7 @@ use tandem_rtp_proto::{
     AudioLevel, COMFORT_NOISE, Codec, Latched, RtpHeader, RtpPacket, audio_level,
 };
 
-use super::{Leg, NOT_AGREED, Received, Route};
+use super::{Leg, NOT_AGREED, Peer, Received, Route};
 use crate::dropped::DropReason;
 use crate::reception::Reception;
 use crate::relay;
@@ -97,7 +97,7 @@ impl Leg {
         // When ports are scarce, a port is used again before its quarantine is over. The peer of the former call may
         // still be sending.
         if source != self.peer_address()
-            && let Some(sockets) = &self.sockets
+            && let Peer::Phone(sockets) = &self.peer
             && sockets.rtp().is_former_peer(source, now)
         {
             return Received::Dropped(DropReason::AfterEnd);
@@ -215,7 +215,7 @@ impl Leg {
         if kind == Kind::Event {
             // A key replaces the audio, so frames concealed during it are not counted as a gap.
             self.stats.pending_concealed = 0;
-            if let Some(relay) = &mut self.relay {
+            if let Route::Relayed(relay) = &mut self.route {
                 relay.withhold();
             }
             let digit = reception.dtmf.receive(&packet.header, packet.payload);
@@ -237,7 +237,7 @@ impl Leg {
             if let Some(inband_dtmf) = self.detectors.dtmf().filter(|_| kind == Kind::Audio) {
                 inband_dtmf.detect_in_packet(packet);
             }
-            if let Some(relay) = &mut self.relay {
+            if let Route::Relayed(relay) = &mut self.route {
                 relay.withhold();
             }
             return Received::NotReceiving;
@@ -250,7 +250,7 @@ impl Leg {
         if self.receiving.has_backlog {
             return Received::Audio;
         }
-        let relay = self.relay.as_mut().filter(|_| self.route == Route::Relayed);
+        let relay = self.route.relay_mut();
         if kind == Kind::Noise {
             match relay {
                 Some(relay) => relay.relay_packet(format, relay::Kind::Noise, packet, now),

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use tandem_rtp_proto::sdp::{AudioStream, OpusPreferences};
 
-use super::{Leg, Route};
+use super::{Leg, Peer, Route};
 use crate::reception::Reception;
 use crate::relay::{Frame, MediaFormat, RelayEnd, RelayedFrame};
 use crate::relay_link::RelayLink;
@@ -19,19 +19,36 @@ const MAX_PACKET_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Relaying between the caller's gateway and the room's node.
 impl Leg {
-    /// Relays over a new session, in place of an earlier one.
-    pub(crate) fn attach(&mut self, end: RelayEnd, now: Instant) {
-        let events = self.relay.take().and_then(|old| old.events);
-        self.relay = Some(Box::new(RelayLink::new(Some(end), events, now)));
+    /// Relays over a new session, in place of an earlier one. On the caller's gateway, the first session needs a new
+    /// route, which is returned so that the engine can take the leg out of its mix.
+    #[must_use]
+    pub(crate) fn attach(&mut self, end: RelayEnd, now: Instant) -> Option<Route> {
+        let events = self.link_mut().and_then(|former| former.events.take());
+        let link = Box::new(RelayLink::new(Some(end), events, now));
         self.sending.rtp.forget_source();
+        match (&self.peer, &mut self.route) {
+            (_, Route::Relayed(former)) => *former = link,
+            (Peer::Phone(_) | Peer::Stream(_), _) => return Some(Route::Relayed(link)),
+            // On the room's node, the leg has a new gateway and stays in its mix.
+            (Peer::Remote(_) | Peer::Lost, _) => self.peer = Peer::Remote(link),
+        }
+        None
     }
 
-    /// On the caller's gateway: ends the session with the room's node.
-    pub(crate) fn detach(&mut self, now: Instant) {
-        let silence = self.relay.take().map(|relay| relay.silence(now));
+    /// The link to the caller's gateway, or to the room's node. No leg has both.
+    fn link_mut(&mut self) -> Option<&mut RelayLink> {
+        match &mut self.peer {
+            Peer::Remote(link) => Some(link),
+            Peer::Phone(_) | Peer::Stream(_) | Peer::Lost => self.route.relay_mut(),
+        }
+    }
+
+    /// On the caller's gateway: continues after the link to the room's node.
+    pub(crate) fn detach(&mut self, former: &RelayLink, now: Instant) {
+        let gap = former.silence(now);
         // The timestamps have stood still with the room's node. Without a gap, the peer would take all later packets
         // for late.
-        if let Some(gap) = silence.filter(|silence| *silence > MAX_PACKET_INTERVAL) {
+        if gap > MAX_PACKET_INTERVAL {
             self.sending.rtp.skip_time(gap);
         }
     }
@@ -41,8 +58,8 @@ impl Leg {
     pub(crate) fn skip_pause(&mut self, pause: Duration, now: Instant) {
         self.receiving.set_backlog(true);
         self.sending.rtp.skip_time(pause);
-        if let Some(relay) = &mut self.relay {
-            relay.mark_received(now);
+        if let Some(link) = self.link_mut() {
+            link.mark_received(now);
         }
     }
 
@@ -53,9 +70,10 @@ impl Leg {
 
     /// The receiver of this leg's events, if that is not the engine's.
     pub(crate) fn own_events(&self) -> Option<&Arc<dyn MediaEvents>> {
-        match &self.ends {
-            Some(ends) => Some(ends.events()),
-            None => self.relay.as_ref()?.events.as_ref(),
+        match (&self.peer, &self.route) {
+            (Peer::Stream(ends), _) => Some(ends.events()),
+            (Peer::Remote(link), _) | (Peer::Lost, Route::Relayed(link)) => link.events.as_ref(),
+            (Peer::Phone(_) | Peer::Lost, _) => None,
         }
     }
 
@@ -94,25 +112,22 @@ impl Leg {
     /// Handles a frame from the other node: the caller's audio on the room's node, the room's audio on the caller's
     /// gateway.
     pub(crate) fn receive_relayed(&mut self, arrived: &RelayedFrame, now: Instant) {
-        let Some(relay) = &mut self.relay else { return };
-        relay.mark_received(now);
+        let Some(link) = self.link_mut() else { return };
+        link.mark_received(now);
         if self.receiving.has_backlog() || self.condition.has_failed() {
             return;
         }
+        match &mut self.peer {
+            Peer::Phone(_) => self.forward_to_caller(&arrived.frame),
+            Peer::Stream(ends) => ends.write_relayed(&arrived.frame, arrived.at),
+            Peer::Remote(_) => self.receive_from_remote(arrived),
+            Peer::Lost => {}
+        }
+    }
+
+    /// On the room's node: handles a frame of a caller on another node, or of a track.
+    fn receive_from_remote(&mut self, arrived: &RelayedFrame) {
         let frame = &arrived.frame;
-        if self.ends.is_some() {
-            return self.forward_to_stream(frame, arrived.at);
-        }
-        // Only the leg on the caller's gateway has sockets.
-        if self.sockets.is_some() {
-            let is_playable =
-                frame.format.codec == self.stream.codec && self.stream.direction.sends();
-            let is_audio = is_playable && frame.kind == relay::Kind::Audio;
-            if self.route == Route::Relayed && is_audio && self.is_open {
-                self.forward_to_caller(frame);
-            }
-            return;
-        }
         if frame.format != self.format() {
             self.apply_format(frame.format);
         }
@@ -153,7 +168,7 @@ impl Leg {
         let format = self.format();
         let has_audio = self.is_open && self.reception.is_some();
         if !has_audio
-            && let Some(relay) = &mut self.relay
+            && let Route::Relayed(relay) = &mut self.route
             && let Some(payload) = self.transcoder.encode_room_signal()
         {
             relay.relay_signal(format, &payload, now);
@@ -162,7 +177,10 @@ impl Leg {
 
     /// Forwards a frame of the room to the caller. Prompts and keys have priority.
     fn forward_to_caller(&mut self, frame: &Frame) {
-        if self.transcoder.is_prompting() || self.is_key_sounding() {
+        let is_playable = frame.kind == relay::Kind::Audio
+            && frame.format.codec == self.stream.codec
+            && self.may_send();
+        if !is_playable || self.hears_own_audio() {
             return;
         }
         self.note_room_audio(&frame.payload);
@@ -173,7 +191,6 @@ impl Leg {
     /// timed out.
     pub(crate) fn tick_relay(&mut self, now: Instant) -> bool {
         let format = self.format();
-        let relay = self.relay.as_mut();
-        relay.is_some_and(|relay| relay.tick(format, now))
+        self.link_mut().is_some_and(|link| link.tick(format, now))
     }
 }

@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use tandem_rtp_proto::{SenderReport, bye, parse_reports, report, rtcp};
 
-use super::Leg;
+use super::{Leg, Peer};
 use crate::config::MediaConfig;
 use crate::ntp::ntp_now;
 use crate::security::Security;
@@ -56,12 +56,12 @@ impl Leg {
         // WebRTC has its RTCP on the RTP port (RFC 5761).
         is_needed
             && self.webrtc().is_none()
-            && self.sockets.as_mut().is_some_and(LegSockets::open_rtcp)
+            && self.sockets_mut().is_some_and(LegSockets::open_rtcp)
     }
 
     /// Sends a report if one is due, and returns whether one was due. `ntp` is the wall-clock time in NTP format.
     pub(crate) fn report(&mut self, ntp: u64, now: Instant) -> bool {
-        if now < self.clock.report_at || self.sockets.is_none() {
+        if now < self.clock.report_at || !self.peer.is_phone() {
             return false;
         }
         // The interval is random, so that the reports of many calls do not fall into step (RFC 3550 §6.2).
@@ -86,8 +86,7 @@ impl Leg {
 
     /// Sends a BYE, unless no RTP was sent before (RFC 3550 §6.3.7).
     pub(crate) fn send_bye(&mut self) {
-        let has_port =
-            self.webrtc().is_some() || self.sockets.as_ref().is_some_and(LegSockets::has_rtcp);
+        let has_port = self.webrtc().is_some() || self.sockets().is_some_and(LegSockets::has_rtcp);
         if self.sending.rtp.packets == 0 || !has_port {
             return;
         }
@@ -107,7 +106,9 @@ impl Leg {
         } else {
             SocketAddr::new(real.ip(), real.port().saturating_add(1))
         };
-        let Some(sockets) = &self.sockets else { return };
+        let Peer::Phone(sockets) = &self.peer else {
+            return;
+        };
         match &mut self.secure {
             None => sockets.send_rtcp(octets, peer),
             Some(secure) => {

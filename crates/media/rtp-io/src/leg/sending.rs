@@ -7,7 +7,7 @@ use tandem_audio::PcmFrame;
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::AudioStream;
 
-use super::{Leg, NOWHERE};
+use super::{Leg, NOWHERE, Peer, Route};
 use crate::security::Security;
 use crate::sender::{Destination, RtpSender};
 use crate::sent_audio::SentAudio;
@@ -31,7 +31,7 @@ pub(super) struct Sending {
 }
 
 impl Sending {
-    pub(super) fn new(stream: &AudioStream, drops_audio_during_dtmf: bool) -> Self {
+    pub(super) fn new(stream: &AudioStream) -> Self {
         Self {
             rtp: RtpSender::new(stream),
             audio: None,
@@ -39,7 +39,7 @@ impl Sending {
             awaited: 0,
             is_paused: false,
             is_deaf: false,
-            drops_audio_during_dtmf,
+            drops_audio_during_dtmf: false,
         }
     }
 
@@ -93,7 +93,7 @@ impl Leg {
     /// Sends 20 ms of the room, at any rate.
     pub(crate) fn send_audio(&mut self, audio: PcmFrame) {
         // A stream may take linear audio, which a codec in between would only degrade.
-        if let Some(ends) = &mut self.ends {
+        if let Peer::Stream(ends) = &mut self.peer {
             return ends.write_samples(audio);
         }
         let payload = self.transcoder.encode_for_peer(audio);
@@ -114,20 +114,22 @@ impl Leg {
 
     /// Sends 20 ms to the peer or to its gateway, if the leg may send.
     fn transmit(&mut self, payload: Option<&[u8]>) {
-        if let Some(ends) = &mut self.ends {
-            return ends.write_payload(payload);
-        }
         let may_send = self.may_send();
-        match (&self.sockets, &mut self.relay) {
-            (Some(_), _) if may_send => self.send(|sender, to| sender.send(to, payload)),
-            (None, Some(relay)) => self.sending.rtp.send(Destination::Node(relay), payload),
-            (Some(_), _) | (None, None) => self.sending.rtp.skip(),
+        match (&mut self.peer, &mut self.route) {
+            (Peer::Phone(_), _) if may_send => self.send(|sender, to| sender.send(to, payload)),
+            (Peer::Stream(ends), _) => ends.write_payload(payload),
+            (Peer::Remote(link), _) | (Peer::Lost, Route::Relayed(link)) => {
+                self.sending.rtp.send(Destination::Node(link), payload)
+            }
+            (Peer::Phone(_) | Peer::Lost, _) => self.sending.rtp.skip(),
         }
     }
 
     /// Sends a packet if the peer's address is verified. Otherwise the packet is lost.
     pub(super) fn send(&mut self, packet: impl FnOnce(&mut RtpSender, Destination<'_>)) {
-        let Some(sockets) = &self.sockets else { return };
+        let Peer::Phone(sockets) = &self.peer else {
+            return;
+        };
         let before = self.sending.rtp.packets;
         let to = Destination::Peer {
             socket: sockets.rtp(),
@@ -155,7 +157,7 @@ impl Leg {
         }
     }
 
-    fn may_send(&self) -> bool {
+    pub(super) fn may_send(&self) -> bool {
         self.is_open && self.stream.direction.sends()
     }
 

@@ -1,33 +1,36 @@
 //! The leg of a stream: a phone without sockets and without a jitter buffer, whose frames are pulled when they are due.
 //!
-//! A *leg* is the audio of one participant, and a *stream* is a program, such as a bot behind a WebSocket. The leg's
-//! `ends` are the source and the sink of that program's frames of 20 ms.
+//! A *leg* is the audio of one participant, and a *stream* is a program, such as a bot behind a WebSocket. Its
+//! [`StreamEnds`] are the source and the sink of that program's frames of 20 ms.
 
 use std::time::Instant;
 
-use super::{Leg, NOWHERE, Route};
+use tandem_rtp_proto::sdp::AudioStream;
+
+use super::{Clock, Leg, NOWHERE, Peer, Route};
 use crate::LegId;
 use crate::input::InputFrame;
-use crate::relay::{Frame, Kind};
 use crate::sender::{Destination, silence};
 use crate::stream::{StreamAudio, StreamEnds};
 
 impl Leg {
     /// A leg that sends and receives immediately.
     pub(crate) fn of_stream(id: LegId, ends: Box<StreamEnds>, now: Instant) -> Self {
-        let mut leg = Self::without_sockets(id, ends.audio().codec(), NOWHERE, now);
-        leg.ends = Some(ends);
-        leg
+        let stream = AudioStream::plain(ends.audio().codec(), NOWHERE);
+        Self::from_peer(id, Peer::Stream(ends), stream, Clock::of_relayed(now))
     }
 
     pub(crate) fn is_stream(&self) -> bool {
-        self.ends.is_some()
+        matches!(self.peer, Peer::Stream(_))
     }
 
     /// The stream's next 20 ms; `None` for other legs.
     pub(super) fn pull_frame(&mut self) -> Option<InputFrame> {
+        let Peer::Stream(ends) = &mut self.peer else {
+            return None;
+        };
         // A muted stream is pulled too, so that its queue keeps its pace.
-        let input = self.ends.as_mut()?.pull();
+        let input = ends.pull();
         Some(if self.receiving.is_muted() {
             InputFrame::Nothing
         } else {
@@ -37,11 +40,9 @@ impl Leg {
 
     /// Whether the payloads of this leg go to `listener` as they are, on a direct path.
     pub(super) fn passes_unchanged_to(&self, listener: &Self) -> bool {
-        let has_pcmu_stream = [self, listener].iter().any(|leg| {
-            let ends = leg.ends.as_ref();
-            ends.is_some_and(|ends| ends.audio() == StreamAudio::Pcmu)
-        });
-        has_pcmu_stream
+        let is_pcmu_stream =
+            |peer: &Peer| matches!(peer, Peer::Stream(ends) if ends.audio() == StreamAudio::Pcmu);
+        (is_pcmu_stream(&self.peer) || is_pcmu_stream(&listener.peer))
             && self.stream.codec == listener.stream.codec
             && !self.transcoder.suppresses_noise()
     }
@@ -54,29 +55,14 @@ impl Leg {
         let payload = self.transcoder.forward(&input);
         // The jitter buffer of the room's node would conceal a pause, by repeating the last word.
         let payload = payload.as_deref().unwrap_or(silence(self.stream.codec, 20));
-        if let Some(relay) = &mut self.relay {
+        if let Route::Relayed(relay) = &mut self.route {
             self.sending
                 .rtp
                 .send(Destination::Node(relay), Some(payload));
         }
-        if let Some(ends) = &mut self.ends {
+        if let Peer::Stream(ends) = &mut self.peer {
             ends.tick_relayed(now);
         }
-    }
-
-    /// Gives a frame of a room on another node to the stream.
-    pub(super) fn forward_to_stream(&mut self, frame: &Frame, now: Instant) {
-        let is_audio = self.route == Route::Relayed && frame.kind == Kind::Audio;
-        let Some(ends) = self.ends.as_mut().filter(|_| is_audio) else {
-            return;
-        };
-        let codec = frame.format.codec;
-        let mut packet = frame.packet();
-        // Between nodes, an empty payload represents silence.
-        if packet.payload.is_empty() {
-            packet.payload = silence(codec, 20);
-        }
-        ends.write_relayed(codec, &packet, now);
     }
 
     /// Whether [`Self::flush_sinks`] must follow the audio of this leg.
@@ -89,7 +75,7 @@ impl Leg {
         if let Some(track) = &mut self.track {
             track.flush();
         }
-        if let Some(ends) = &mut self.ends {
+        if let Peer::Stream(ends) = &mut self.peer {
             ends.flush();
         }
         self.forks.flush();

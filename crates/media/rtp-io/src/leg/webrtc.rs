@@ -8,7 +8,7 @@ use std::time::Instant;
 use tandem_rtp_proto::sdp::{AudioStream, WebRtcParameters};
 use tandem_rtp_proto::srtp::SrtpKeys;
 
-use super::{Leg, NOT_AGREED, Received};
+use super::{Leg, NOT_AGREED, Peer, Received};
 use crate::DropReason;
 use crate::security::Security;
 use crate::webrtc::{Protocol, WebRtcTransport};
@@ -56,8 +56,8 @@ impl Leg {
         source: SocketAddr,
         now: Instant,
     ) -> ControlFlow<Received, SocketAddr> {
-        let (Some(Security::WebRtc(transport)), Some(sockets)) =
-            (self.secure.as_deref_mut(), &self.sockets)
+        let (Some(Security::WebRtc(transport)), Peer::Phone(sockets)) =
+            (self.secure.as_deref_mut(), &self.peer)
         else {
             return ControlFlow::Continue(source);
         };
@@ -92,8 +92,8 @@ impl Leg {
 
     /// Returns `true` once if ICE or DTLS has failed. Their time limit does not run while the call rings.
     pub(crate) fn tick_webrtc(&mut self, now: Instant) -> bool {
-        let (Some(Security::WebRtc(transport)), Some(sockets)) =
-            (self.secure.as_deref_mut(), &self.sockets)
+        let (Some(Security::WebRtc(transport)), Peer::Phone(sockets)) =
+            (self.secure.as_deref_mut(), &self.peer)
         else {
             return false;
         };

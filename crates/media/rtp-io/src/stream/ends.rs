@@ -5,13 +5,15 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tandem_audio::{PcmFrame, RateConverter};
-use tandem_rtp_proto::{Codec, RtpPacket};
+use tandem_rtp_proto::Codec;
 
 use super::feed::PacketFeed;
 use super::writer::FrameWriter;
 use super::{FrameSink, FrameSource, MAX_FRAME_LEN, PCMU_SILENCE, StreamAudio};
 use crate::event::MediaEvents;
 use crate::input::InputFrame;
+use crate::relay::{Frame, Kind};
+use crate::sender::silence;
 
 /// The source and the sink that a stream's leg has in place of sockets.
 pub(crate) struct StreamEnds {
@@ -91,10 +93,19 @@ impl StreamEnds {
         self.writer.write_samples(&*self.sink, frame);
     }
 
-    /// Gives the sink a packet of a room on another node.
-    pub(crate) fn write_relayed(&mut self, codec: Codec, packet: &RtpPacket<'_>, now: Instant) {
+    /// Gives the sink a frame of a room on another node, if it is audio.
+    pub(crate) fn write_relayed(&mut self, frame: &Frame, now: Instant) {
+        if frame.kind != Kind::Audio {
+            return;
+        }
+        let codec = frame.format.codec;
+        let mut packet = frame.packet();
+        // Between nodes, an empty payload represents silence.
+        if packet.payload.is_empty() {
+            packet.payload = silence(codec, 20);
+        }
         let feed = feed(&mut self.relayed);
-        feed.push(codec, packet, now);
+        feed.push(codec, &packet, now);
         feed.write_arrived(&mut self.writer, &*self.sink, now);
     }
 

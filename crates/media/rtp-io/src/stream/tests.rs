@@ -17,6 +17,7 @@ use crate::event::IgnoredEvents;
 use crate::leg::{Leg, Route};
 use crate::mixer::Mixer;
 use crate::ports::{PortRange, Ports};
+use crate::relay_link::RelayLink;
 use crate::{LegId, MixId, SampleSink, TrackPacket, TrackSink, VoiceSink};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
@@ -112,7 +113,7 @@ impl Call {
         let port = ports.reserve(HOST, HOST).unwrap();
         let mut phone = Leg::new(LegId(0), port, &config, &MediaConfig::default(), now);
         phone.start(now);
-        phone.replace_route(Route::Mix(MixId(1)));
+        phone.replace_route(Route::from_mix(MixId(1)));
         let (stream, bot) = stream(LegId(1), audio, now);
         Self {
             peer,
@@ -177,7 +178,7 @@ fn stream(id: LegId, audio: StreamAudio, now: Instant) -> (Leg, Arc<Bot>) {
     let bot = Arc::new(Bot::default());
     let ends = StreamEnds::new(audio, bot.clone(), bot.clone(), Arc::new(IgnoredEvents));
     let mut leg = Leg::of_stream(id, Box::new(ends), now);
-    leg.replace_route(Route::Mix(MixId(1)));
+    leg.replace_route(Route::from_mix(MixId(1)));
     (leg, bot)
 }
 
@@ -369,9 +370,10 @@ fn recording_of_a_leg_is_continuous_across_its_paths() {
         call.phone.transcoder_mut().recorders.add_leg_sink(sink);
         let mut decoder = Decoder::new(codec);
         let mut said: Vec<i16> = Vec::new();
-        let room = Route::Mix(MixId(1));
-        for place in [Route::Alone, Route::Echo, Route::Relayed, room] {
-            call.phone.replace_route(place);
+        let room = Route::from_mix(MixId(1));
+        let relayed = Route::Relayed(Box::new(RelayLink::new(None, None, call.now)));
+        for route in [Route::Alone, Route::Echo, relayed, room] {
+            call.phone.replace_route(route);
             for frame in 0..20 {
                 let mut packet = call.peer.tone_packet(call.peer.timestamp());
                 let payload = RtpPacket::parse(&packet).unwrap().payload;
@@ -381,7 +383,7 @@ fn recording_of_a_leg_is_continuous_across_its_paths() {
                 call.now += Duration::from_millis(20);
                 // A deaf callee ends the forwarding.
                 callee.set_deaf(frame >= 5);
-                if place == room {
+                if call.phone.route().mix().is_some() {
                     call.mixer
                         .run(&mut [&mut call.phone, &mut callee], call.now);
                 } else {

@@ -13,6 +13,8 @@ use tandem_test_kit::media_ports;
 use super::*;
 use crate::config::{LegConfig, MediaConfig};
 use crate::id::LegId;
+use crate::id::MixId;
+use crate::leg::Route;
 use crate::mixer::Mixer;
 use crate::ports::{PortRange, Ports};
 
@@ -72,6 +74,7 @@ impl Room {
                 start,
             );
             leg.start(start);
+            leg.replace_route(Route::from_mix(MixId(1)));
             leg
         });
         Self {
