@@ -21,7 +21,7 @@ use tandem_telemetry::spans;
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
 use super::route::{RequestLine, Route};
-use super::shares::ProjectShares;
+use super::shares::RequestShares;
 use super::{Effect, Invocation, Method, MethodTable, ServedBy, Serving};
 use crate::auth::Caller;
 use crate::bounds::check_lists;
@@ -50,7 +50,7 @@ pub struct Dispatcher {
     forwarder: Forwarder,
     rooms: Cluster,
     scope: CallScope,
-    shares: ProjectShares,
+    shares: RequestShares,
     usual_timeout: Duration,
 }
 
@@ -104,7 +104,7 @@ impl Dispatcher {
             forwarder: handles.forwarder.clone(),
             rooms: handles.rooms.clone(),
             scope: handles.call_scope.clone(),
-            shares: ProjectShares::default(),
+            shares: RequestShares::default(),
             usual_timeout,
         }
     }

@@ -21,7 +21,7 @@ const MAX_OPEN_WRITES: u32 = 256;
 
 /// The shares of the projects that have sent a request. The number of projects bounds them.
 #[derive(Default)]
-pub(super) struct ProjectShares(Mutex<HashMap<ProjectId, Share>>);
+pub(super) struct RequestShares(Mutex<HashMap<ProjectId, Share>>);
 
 #[derive(Clone)]
 struct Share {
@@ -29,7 +29,7 @@ struct Share {
     processor: ProcessorShare,
 }
 
-impl ProjectShares {
+impl RequestShares {
     /// Counts a client's request until the permit is dropped. The operator's requests need no permit.
     ///
     /// # Errors
