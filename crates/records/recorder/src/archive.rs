@@ -22,7 +22,7 @@ use tokio::sync::OnceCell;
 
 use crate::batcher::Batcher;
 use crate::bucket::OpenBucket;
-use crate::budget::{Budget, LimitsOf};
+use crate::budget::{LimitsOf, RecordingBudget};
 use crate::cipher::{Cipher, PREAMBLE, RecordingKeys, decrypt, encrypt};
 use crate::error::blocking;
 use crate::folders::Folders;
@@ -53,7 +53,7 @@ pub(crate) struct Archive {
     pub(crate) config: RecorderConfig,
     pub(crate) keys: RecordingKeys,
     pub(crate) publisher: Publisher,
-    pub(crate) budget: Arc<Budget>,
+    pub(crate) budget: Arc<RecordingBudget>,
     pub(crate) writes: Batcher,
     /// Apart from `writes`, so that a slow sync keeps no audio in this process.
     pub(crate) syncs: Batcher,
@@ -88,7 +88,7 @@ impl Archive {
         let index = Arc::new(Index::new(config.index_dir.clone()));
         Self {
             publisher: Publisher::new(Arc::clone(&index), shared),
-            budget: Arc::new(Budget::new(config.dir.clone(), limits_of)),
+            budget: Arc::new(RecordingBudget::new(config.dir.clone(), limits_of)),
             writes: Batcher::default(),
             syncs: Batcher::default(),
             folders: Arc::new(Folders::new(config.dir.clone())),

@@ -42,7 +42,7 @@ pub enum RecordingLimit {
 }
 
 /// Counts the disk space of each project's recordings, and checks their limits.
-pub(crate) struct Budget {
+pub(crate) struct RecordingBudget {
     limits_of: Box<LimitsOf>,
     dir: PathBuf,
     /// The disk of `dir` at the last measurement.
@@ -78,7 +78,7 @@ impl RecordingLimit {
     }
 }
 
-impl Budget {
+impl RecordingBudget {
     /// `dir` is the directory of the audio files.
     pub(crate) fn new(dir: PathBuf, limits_of: Box<LimitsOf>) -> Self {
         Self {
@@ -241,7 +241,8 @@ mod tests {
 
     #[test]
     fn project_gets_a_share_of_a_small_disk() {
-        let budget = Budget::new(PathBuf::new(), Box::new(|_| Some(ProjectLimits::default())));
+        let budget =
+            RecordingBudget::new(PathBuf::new(), Box::new(|_| Some(ProjectLimits::default())));
         let [ann, bob] = [1, 2].map(ProjectId::from_random);
         let id = RecordingId::new(0, "desk");
         budget.change(bob, id, |footprint| footprint.audio = 45 << 20);
