@@ -1,10 +1,14 @@
-//! The list of a node's pools, and of all other tables and queues that projects share. Add a row for each new one.
+//! The list of a node's pools and budgets, and of all other tables and queues that projects share. Add a row for each
+//! new one.
+
+use tandem_model::ProjectLimits;
 
 /// The rows after `others:` are tables and queues that share their room by other means than a [`Pool`](crate::Pool).
 macro_rules! kinds {
     (
         pools: { $($variant:ident = $unit:literal, $owner:literal, $size:literal, $refusal:literal;)+ }
         others: { $($($cell:literal),+;)+ }
+        budgets: { $($budget:ident = $data:literal, $setting:ident $($part:literal)?, $total:literal, $excess:literal;)+ }
     ) => {
         /// The resource in a [`Pool`](crate::Pool).
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,11 +28,24 @@ macro_rules! kinds {
             }
         }
 
+        /// The data in a [`ProjectBudget`](crate::ProjectBudget).
+        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        pub enum BudgetKind {
+            $(#[doc = $data] $budget,)+
+        }
+
+        impl BudgetKind {
+            pub(crate) fn megabytes(self, limits: &ProjectLimits) -> u32 {
+                match self { $(Self::$budget => limits.$setting,)+ }
+            }
+        }
+
         #[cfg(test)]
         const TABLE: &str = concat!(
             "| Pool | Owner of a unit | Size at each node | Rejection |\n|---|---|---|---|\n",
             $("| ", $unit, " | ", $owner, " | ", $size, " | ", $refusal, " |\n",)+
             $($("| ", $cell, " ",)+ "|\n",)+
+            $("| ", $data, " | The project, within its `", stringify!($setting), "`", $($part,)? " | ", $total, " | ", $excess, " |\n",)+
         );
     };
 }
@@ -86,16 +103,20 @@ kinds! {
         "API requests", "The source within a project, the API key, and the project", "Their `requests_per_second`", "429";
         "API connections", "The source, and the API key if it has a limit", "Half of the open files", "The oldest of the largest source is closed";
         "Rooms, and their names in the directory", "The project, within its `rooms`", "262,144 names", "429";
-        "Metadata and attributes in rooms", "The project, within its `metadata_megabytes`", "No common limit", "429, or `metadata-limit`";
         "Webhook events before their conversion", "The project; in the default project, the room", "256 MiB", "The newest of the largest owner are dropped";
-        "Stored webhook events, and their replicas", "The project, within its `webhook_megabytes`, and in it the room", "A share of the free disk space", "The event is dropped, and listed as failed";
         "Webhook requests", "The receiver and its project", "32 for a receiver; only one once a customer has 64", "The request waits";
         "Recordings in progress", "The project, within its `concurrent_recordings`", "4,096", "429, or `recording-limit`; 503 at a full node";
-        "Recordings on disk", "The project, within its `recording_megabytes`", "A share of the free disk space", "429, or `recording-limit`";
         "Uploads to the buckets of requests", "The project; in the default project, the server", "8 for each owner, and 256 MiB", "The upload waits";
         "Agent workers", "The project, within its `workers`", "4,096 in the cluster", "The connection is closed";
         "Caches of DNS answers, tokens and prompts", "None", "Fixed", "The entry is fetched or computed again";
         "Agents with metrics of their own", "None", "100", "The label is `other`";
+    }
+    budgets: {
+        Objects = "Objects and policy tests", object_megabytes, "No common limit", "`invalid_argument`";
+        Log = "Changes in the log, each day", log_megabytes_per_day, "A share of the leader's free disk space", "429";
+        Metadata = "Metadata and attributes in rooms", metadata_megabytes, "No common limit", "429, or `metadata-limit`";
+        Webhooks = "Stored webhook events, and their replicas", webhook_megabytes ", and in it the room", "A share of the free disk space", "The event is dropped, and listed as failed";
+        Recordings = "Recordings on disk", recording_megabytes, "A share of the free disk space", "429, or `recording-limit`";
     }
 }
 

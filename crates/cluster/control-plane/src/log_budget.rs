@@ -2,7 +2,8 @@
 
 use tandem_catalog::{Catalog, DailyWrites, Envelope, Event, KeyEvent, Refusal};
 use tandem_disk::Space;
-use tandem_model::{ProjectId, ProjectLimits, Timestamp};
+use tandem_model::{ProjectId, Timestamp};
+use tandem_pools::{BudgetKind, BudgetLimit, ProjectBudget};
 
 /// A change is on the disk in Raft's log, in the journal and in the snapshot.
 const COPIES: u64 = 3;
@@ -16,9 +17,7 @@ const OPERATOR_RESERVE_BYTES: u64 = 16 << 20;
 /// The budget of one project at one moment.
 pub(crate) struct LogBudget {
     written: DailyWrites,
-    limit_megabytes: u32,
-    /// The bytes of envelopes that fit into the project's share of the disk.
-    disk_share: u64,
+    budget: ProjectBudget,
 }
 
 impl LogBudget {
@@ -31,13 +30,14 @@ impl LogBudget {
     ) -> Self {
         let written = root.log_usage().today(project, now);
         let on_disk = (written.change_bytes + written.bookkeeping_bytes) * COPIES;
+        let limits = root
+            .projects()
+            .get(project)
+            .map(|project| &project.spec.limits);
         Self {
             written,
-            limit_megabytes: root
-                .projects()
-                .get(project)
-                .map_or(0, |project| project.spec.limits.log_megabytes_per_day),
-            disk_share: space.map_or(u64::MAX, |space| disk_share(space, on_disk)),
+            budget: ProjectBudget::new(BudgetKind::Log, limits)
+                .with_disk_share(space.map(|space| disk_share(space, on_disk))),
         }
     }
 
@@ -62,15 +62,14 @@ impl LogBudget {
     }
 
     fn check_total(&self, bytes: u64) -> Result<(), Refusal> {
-        let cause = if bytes > ProjectLimits::bytes(self.limit_megabytes) {
-            format!(
-                "its limit log_megabytes_per_day is {}",
-                self.limit_megabytes
-            )
-        } else if bytes > self.disk_share {
-            "that is more than its share of the free disk space".to_owned()
-        } else {
-            return Ok(());
+        let cause = match self.budget.exceeded_limit(bytes) {
+            None => return Ok(()),
+            Some(BudgetLimit::Megabytes(megabytes)) => {
+                format!("its limit log_megabytes_per_day is {megabytes}")
+            }
+            Some(BudgetLimit::DiskShare) => {
+                "that is more than its share of the free disk space".to_owned()
+            }
         };
         let text = format!(
             "the project would write {bytes} bytes to the log today, and {cause}: try again after midnight (UTC), or ask the operator"
@@ -79,6 +78,7 @@ impl LogBudget {
     }
 }
 
+/// The bytes of envelopes that fit into the project's share of the disk.
 fn disk_share(space: Space, used_bytes: u64) -> u64 {
     if space.free_bytes < OPERATOR_RESERVE_BYTES {
         return 0;

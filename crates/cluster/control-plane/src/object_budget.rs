@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tandem_catalog::{Catalog, DailyWrites, Envelope, Event, Refusal};
 use tandem_consensus::encoded_len;
-use tandem_model::ProjectLimits;
+use tandem_pools::{BudgetKind, ProjectBudget};
 
 /// Checks the changes of one project.
 ///
@@ -24,10 +24,9 @@ impl ObjectBudget {
     /// Rejects an envelope that makes the objects larger than their limit, unless they were at least as large before.
     pub(crate) fn check(&mut self, root: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
         let own = root.of_project(envelope.actor.project);
-        let megabytes = own
-            .project()
-            .map_or(0, |project| project.spec.limits.object_megabytes);
-        let limit = ProjectLimits::bytes(megabytes);
+        let limits = own.project().map(|project| &project.spec.limits);
+        let budget = ProjectBudget::new(BudgetKind::Objects, limits);
+        let limit = budget.max_bytes();
         let written = root
             .log_usage()
             .today(own.project_id(), envelope.recorded_at);
@@ -47,6 +46,7 @@ impl ObjectBudget {
         if after <= limit.max(before) {
             return Ok(());
         }
+        let megabytes = budget.megabytes();
         let text = format!(
             "the project's objects would have {after} bytes, and its limit object_megabytes is {megabytes}: \
              shorten their metadata and lists, delete some, or ask the operator"

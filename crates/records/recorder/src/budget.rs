@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use tandem_disk::Space;
 use tandem_model::{ProjectId, ProjectLimits};
+use tandem_pools::{BudgetKind, BudgetLimit, ProjectBudget};
 use tandem_tasks::lock;
 use tokio::sync::Notify;
 
@@ -194,13 +195,14 @@ impl RecordingBudget {
         let used = lock(&self.usage_by_project)
             .get(&project)
             .map_or(0, |usage| usage.bytes);
-        let space = *lock(&self.space);
-        let limit = if used >= ProjectLimits::bytes(limits.recording_megabytes) {
-            RecordingLimit::Megabytes(limits.recording_megabytes)
-        } else if space.is_some_and(|space| used >= space.project_share(used)) {
-            RecordingLimit::DiskShare
-        } else {
-            return Ok(());
+        let share = lock(&self.space).map(|space| space.project_share(used));
+        let budget =
+            ProjectBudget::new(BudgetKind::Recordings, Some(&limits)).with_disk_share(share);
+        // A recording needs room for at least one more byte.
+        let limit = match budget.exceeded_limit(used + 1) {
+            None => return Ok(()),
+            Some(BudgetLimit::Megabytes(megabytes)) => RecordingLimit::Megabytes(megabytes),
+            Some(BudgetLimit::DiskShare) => RecordingLimit::DiskShare,
         };
         self.exceeded.notify_one();
         Err(limit)

@@ -13,7 +13,7 @@ use tandem_tasks::TaskGroup;
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::spawn_blocking;
 
-use crate::budget::Budget;
+use crate::budget::project_budget;
 use crate::dispatcher::Dispatcher;
 use crate::shared::Shared;
 use crate::writer::{Writer, open_journal};
@@ -71,7 +71,7 @@ impl Webhooks {
         subject: Option<Subject>,
         limits: Option<ProjectLimits>,
     ) {
-        let budget = limits.map(|limits| Budget::new(&limits, self.shared.space()));
+        let budget = limits.map(|limits| project_budget(&limits, self.shared.space()));
         self.shared.change(|outbox| {
             let mut erasures = self.shared.erasures();
             // All deliveries are of one event.

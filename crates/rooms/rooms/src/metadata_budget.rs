@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use tandem_model::{ProjectId, ProjectLimits};
+use tandem_pools::{BudgetKind, ProjectBudget};
 use tandem_room::MetadataLimit;
 use tandem_tasks::lock;
 
@@ -45,27 +46,33 @@ impl MetadataBudget {
     }
 
     pub(crate) fn limit(&self, project: ProjectId) -> MetadataLimit {
+        MetadataLimit {
+            megabytes: self.budget(project).megabytes(),
+        }
+    }
+
+    fn budget(&self, project: ProjectId) -> ProjectBudget {
         let limits = self
             .limits_of
             .get()
             .and_then(|limits_of| limits_of(project));
-        MetadataLimit {
-            megabytes: limits.map_or(0, |limits| limits.metadata_megabytes),
-        }
+        ProjectBudget::new(BudgetKind::Metadata, limits.as_ref())
     }
 
     /// Checks that a project may add `growth` bytes. A change that adds none passes, so that the project can clean up.
     pub(crate) fn check(&self, project: ProjectId, growth: usize) -> Result<(), MetadataLimit> {
-        let limit = self.limit(project);
+        let budget = self.budget(project);
         let used = lock(&self.bytes_by_project)
             .get(&project)
             .copied()
             .unwrap_or(0);
-        if growth == 0 || (used + growth) as u64 <= ProjectLimits::bytes(limit.megabytes) {
+        if growth == 0 || (used + growth) as u64 <= budget.max_bytes() {
             return Ok(());
         }
         tracing::debug!(%project, used, growth, "metadata is rejected: its project is at its limit");
-        Err(limit)
+        Err(MetadataLimit {
+            megabytes: budget.megabytes(),
+        })
     }
 
     /// [`Self::check`] for a participant, with its bytes before and after a change.

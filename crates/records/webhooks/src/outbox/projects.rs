@@ -1,13 +1,14 @@
-//! Keeps each project within its [`Budget`].
+//! Keeps each project within its [`ProjectBudget`].
 //!
 //! A new event displaces the project's delivered events, then its failed ones, and then the pending ones of its largest
 //! room. An undelivered event that is dropped leaves a *tombstone*: a failed delivery without a body, whose error says why.
 //! All removals are records of the journal, so a replay and the replicas need not know the budget.
 
 use prost::Message as _;
+use tandem_pools::ProjectBudget;
 
 use super::{Displaced, Outbox};
-use crate::budget::Budget;
+use crate::budget::drop_error;
 use crate::group::{Admission, Charge, Group};
 use crate::record::Change;
 use crate::{Delivery, DeliveryState, DeliveryStatus, Subject};
@@ -71,9 +72,10 @@ impl ProjectUsage {
 
 impl Outbox {
     /// Removes deliveries of the same project until a new one fits. Returns whether it does; if not, it leaves a tombstone.
-    pub(crate) fn admit(&mut self, delivery: &Delivery, budget: Budget) -> bool {
+    pub(crate) fn admit(&mut self, delivery: &Delivery, budget: ProjectBudget) -> bool {
+        let max_octets = usize::try_from(budget.max_bytes()).unwrap_or(usize::MAX);
         while let Some(usage) = self.usage(&delivery.project) {
-            match usage.admit(charge(delivery), budget.octets()) {
+            match usage.admit(charge(delivery), max_octets) {
                 Admission::Fits => break,
                 Admission::Displaces(sequence) => self.discard(sequence, budget),
                 Admission::Refused => {
@@ -87,7 +89,7 @@ impl Outbox {
 
     /// Whether a subject may begin or grow. Subjects get half of the budget, so that open rooms cannot stop all events.
     /// A final event that does not fit counts as dropped.
-    pub(crate) fn admit_subject(&mut self, subject: &Subject, budget: Budget) -> bool {
+    pub(crate) fn admit_subject(&mut self, subject: &Subject, budget: ProjectBudget) -> bool {
         let known = self
             .subject_by_id
             .get(&subject.id)
@@ -97,7 +99,7 @@ impl Outbox {
             .usage_by_project
             .get(&subject.project)
             .map_or(0, |usage| usage.subject_octets);
-        let fits = growth == 0 || used + growth <= budget.octets() / 2;
+        let fits = growth == 0 || (used + growth) as u64 <= budget.max_bytes() / 2;
         if !fits {
             self.dropped += 1;
             tracing::debug!(
@@ -116,7 +118,7 @@ impl Outbox {
         Some(self.usage_by_project.entry(project.to_owned()).or_default())
     }
 
-    fn discard(&mut self, sequence: u64, budget: Budget) {
+    fn discard(&mut self, sequence: u64, budget: ProjectBudget) {
         let (delivery, status) = self.entries[&sequence].clone();
         self.record(sequence, Change::Removed(()));
         if status.state() == DeliveryState::Pending {
@@ -131,7 +133,7 @@ impl Outbox {
         }
     }
 
-    fn add_tombstone(&mut self, mut delivery: Delivery, budget: Budget) {
+    fn add_tombstone(&mut self, mut delivery: Delivery, budget: ProjectBudget) {
         tracing::debug!(event = %delivery.event_id, project = delivery.project, ?budget, "a webhook event is dropped: its project is at its limit");
         self.dropped += 1;
         if let Some(usage) = self.usage_by_project.get(&delivery.project)
@@ -145,7 +147,7 @@ impl Outbox {
         let status = DeliveryStatus {
             state: DeliveryState::Failed.into(),
             attempts: 0,
-            error: budget.error(),
+            error: drop_error(budget),
         };
         self.adopt(delivery, status);
     }
@@ -160,9 +162,18 @@ fn charge(delivery: &Delivery) -> Charge<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use tandem_model::ProjectLimits;
 
-    const BUDGET: Budget = Budget::Limit { megabytes: 1 };
+    use super::*;
+    use crate::budget::project_budget;
+
+    fn budget() -> ProjectBudget {
+        let limits = ProjectLimits {
+            webhook_megabytes: 1,
+            ..ProjectLimits::default()
+        };
+        project_budget(&limits, None)
+    }
 
     /// Ten of these events fit. Each has a receiver of its own.
     fn send(outbox: &mut Outbox, project: &str, room: &str) -> bool {
@@ -173,7 +184,7 @@ mod tests {
             body: vec![0; 100_000].into(),
             ..Delivery::default()
         };
-        outbox.admit(&delivery, BUDGET) && outbox.add(delivery) == DeliveryState::Pending
+        outbox.admit(&delivery, budget()) && outbox.add(delivery) == DeliveryState::Pending
     }
 
     #[test]
@@ -208,7 +219,7 @@ mod tests {
                 };
                 outbox.set_status(outbox.last_sequence(), status);
             }
-            assert!(outbox.octets() <= BUDGET.octets());
+            assert!(outbox.octets() as u64 <= budget().max_bytes());
             assert_eq!(outbox.take_dropped(), dropped);
         }
     }
@@ -222,13 +233,13 @@ mod tests {
         });
         let mut outbox = Outbox::default();
         outbox.set_subject(first.clone());
-        assert!(outbox.admit_subject(&first, BUDGET));
-        assert!(!outbox.admit_subject(&second, BUDGET));
+        assert!(outbox.admit_subject(&first, budget()));
+        assert!(!outbox.admit_subject(&second, budget()));
         assert_eq!(outbox.take_dropped(), 1);
         outbox.set_subject(Subject {
             id: first.id,
             ..Subject::default()
         });
-        assert!(outbox.admit_subject(&second, BUDGET));
+        assert!(outbox.admit_subject(&second, budget()));
     }
 }
