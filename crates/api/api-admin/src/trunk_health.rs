@@ -48,10 +48,10 @@ impl TrunkHealthService {
             &request.page_token,
         )?;
         let ids = &request.trunk_ids;
-        let root = self.plane.catalog_of(ProjectId::DEFAULT);
+        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
         let projects = read_scope(&context.caller, request.all_projects)?;
         let is_wanted = |id: &TrunkId| {
-            projects.contains(root.projects().of_object(id.as_str()))
+            projects.contains(cluster.projects().of_object(id.as_str()))
                 && (ids.is_empty() || ids.iter().any(|one| one == id.as_str()))
         };
         let failing = self.chooser.health().failing();
@@ -86,8 +86,8 @@ impl TrunkHealthService {
         state: &TrunkState,
         failure: Option<&TrunkFailure>,
     ) -> wire::TrunkHealth {
-        let root = self.plane.catalog_of(ProjectId::DEFAULT);
-        let catalog = root.containing(id.as_str());
+        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
+        let catalog = cluster.containing(id.as_str());
         let name = catalog
             .outbound_trunk(id)
             .map(|trunk| trunk.spec.name.to_string());

@@ -38,7 +38,7 @@ impl<T> PerProject<T> {
     }
 
     /// The catalog that has all projects.
-    pub(crate) fn root_catalog(&self) -> Arc<Catalog> {
+    pub(crate) fn cluster_catalog(&self) -> Arc<Catalog> {
         self.root.plane.catalog()
     }
 
@@ -91,8 +91,8 @@ fn state_of(plane: &ControlPlane, project: ProjectId) -> Result<ProjectState, Ap
     if project.is_default() {
         return Ok(ProjectState::Active);
     }
-    let root = plane.catalog_of(ProjectId::DEFAULT);
-    Ok(root
+    let cluster = plane.catalog_of(ProjectId::DEFAULT);
+    Ok(cluster
         .projects()
         .get(project)
         .ok_or_else(ApiError::unknown_project)?

@@ -15,7 +15,7 @@ const SHOWN_FIELDS: &str = "accept allow allow-events call-id contact content-le
     subscription-state supported to via warning";
 
 /// Whether a call may have used a lent trunk, and the requester is not the operator.
-pub(crate) fn are_hidden(record: &CallRecord, root: &Catalog, context: &Context) -> bool {
+pub(crate) fn are_hidden(record: &CallRecord, cluster: &Catalog, context: &Context) -> bool {
     let project = record.id.project();
     // A forwarded request does not tell in which project a person is an admin.
     let is_unverified = context.is_forwarded && context.caller.is_person();
@@ -35,7 +35,7 @@ pub(crate) fn are_hidden(record: &CallRecord, root: &Catalog, context: &Context)
                 .filter_map(|attempt| attempt.trunk.as_ref()),
         )
         .any(|id| {
-            id.as_str() != ACCOUNTS_TRUNK && root.projects().of_object(id.as_str()) != project
+            id.as_str() != ACCOUNTS_TRUNK && cluster.projects().of_object(id.as_str()) != project
         })
 }
 

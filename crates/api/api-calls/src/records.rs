@@ -144,7 +144,11 @@ impl Records {
             return Err(unknown());
         }
         if let (Some(call), Some(trace)) = (&found, &mut trace)
-            && lent_headers::are_hidden(&call.record, self.plane.cluster_routing().root(), context)
+            && lent_headers::are_hidden(
+                &call.record,
+                self.plane.cluster_routing().catalog(),
+                context,
+            )
         {
             lent_headers::hide(trace);
         }

@@ -31,7 +31,7 @@ pub struct Recipient {
 #[derive(Clone)]
 pub struct ClusterRouting {
     /// Of the default project, with the root catalog.
-    root: Routing,
+    default: Routing,
     matchers: OrdMap<ProjectId, Arc<Matcher>>,
     /// Of the trunks in `matchers`, except lent ones.
     formats: Formats,
@@ -46,7 +46,7 @@ impl ClusterRouting {
     #[must_use]
     pub fn new(matcher: Arc<Matcher>) -> Self {
         Self {
-            root: Routing::new(Arc::default(), matcher),
+            default: Routing::new(Arc::default(), matcher),
             matchers: OrdMap::new(),
             formats: Formats::default(),
             number_headers: NumberHeaders::default(),
@@ -56,15 +56,19 @@ impl ClusterRouting {
 
     /// The routing at another revision, for whose default project `root` is already indexed.
     #[must_use]
-    pub fn updated(&self, root: Routing) -> Self {
+    pub fn updated(&self, default: Routing) -> Self {
         let mut next = Self {
-            root,
+            default,
             ..self.clone()
         };
-        let before = self.root.catalog();
-        let changed = Vec::from_iter(before.projects().changed_in(next.root.catalog().projects()));
+        let before = self.default.catalog();
+        let changed = Vec::from_iter(
+            before
+                .projects()
+                .changed_in(next.default.catalog().projects()),
+        );
         for project in changed {
-            let after = next.root.catalog().of_project(project);
+            let after = next.default.catalog().of_project(project);
             next.index(&before.of_project(project), &after);
         }
         next
@@ -98,7 +102,7 @@ impl ClusterRouting {
     /// trunk lists it. `None` if no trunk does. This grants no rights, because a project can list any address.
     #[must_use]
     pub fn carrier_owner(&self, source: IpAddr) -> Option<PoolOwner> {
-        match self.root.matcher().listed_networks().narrowest(source) {
+        match self.default.matcher().listed_networks().narrowest(source) {
             Some((first, host_bits)) => {
                 Some(ProjectId::DEFAULT.pool_owner(&format!("{first:x}/{host_bits:x}")))
             }
@@ -108,18 +112,18 @@ impl ClusterRouting {
 
     /// The catalog with all projects.
     #[must_use]
-    pub fn root(&self) -> &Catalog {
-        self.root.catalog()
+    pub fn catalog(&self) -> &Catalog {
+        self.default.catalog()
     }
 
     /// The catalog and the matcher of one project.
     #[must_use]
     pub fn of_project(&self, project: ProjectId) -> Routing {
         if project.is_default() {
-            return self.root.clone();
+            return self.default.clone();
         }
         Routing::new(
-            Arc::new(self.root().of_project(project)),
+            Arc::new(self.catalog().of_project(project)),
             self.matcher_of(project),
         )
     }
@@ -128,7 +132,7 @@ impl ClusterRouting {
     #[must_use]
     pub fn matcher_of(&self, project: ProjectId) -> Arc<Matcher> {
         if project.is_default() {
-            return self.root.shared_matcher();
+            return self.default.shared_matcher();
         }
         self.matchers.get(&project).cloned().unwrap_or_default()
     }
@@ -154,7 +158,7 @@ impl ClusterRouting {
             return numbers;
         }
         // A trunk without numbers also matches the To of a call that another project's number has forwarded.
-        let owner = self.root().projects().of_number(&numbers.called);
+        let owner = self.catalog().projects().of_number(&numbers.called);
         if owner.is_none_or(|owner| owner == project) {
             return numbers;
         }
@@ -172,6 +176,6 @@ impl ClusterRouting {
     fn matcher(&self, project: ProjectId) -> &Matcher {
         self.matchers
             .get(&project)
-            .map_or(self.root.matcher(), Arc::as_ref)
+            .map_or(self.default.matcher(), Arc::as_ref)
     }
 }

@@ -109,7 +109,7 @@ impl LegAdmission {
         now: Instant,
     ) -> Result<Option<EmergencyPermit>, Shortage> {
         // Only the phones of accounts place emergency calls, so a cluster without accounts reserves nothing.
-        let has_accounts = services.plane.cluster_routing().root().has_any_account();
+        let has_accounts = services.plane.cluster_routing().catalog().has_any_account();
         let reserved = if has_accounts { self.reserved } else { 0 };
         let ports_to_leave = reserved + self.ports_to_leave(project, now);
         let shortage =

@@ -24,7 +24,7 @@ pub(crate) fn of_request(request: IncomingRequest<'_>, plane: &ControlPlane) -> 
 /// The project of a phone's REGISTER or SUBSCRIBE.
 pub(crate) fn of_phone(request: &Message, plane: &ControlPlane) -> ProjectId {
     RequestUris::from_message(request)
-        .project(plane.cluster_routing().root().projects())
+        .project(plane.cluster_routing().catalog().projects())
         .unwrap_or_default()
 }
 

@@ -169,22 +169,25 @@ impl Usage {
 
     /// Reads the limits of owners from the present catalog; `None` for an owner that it does not have.
     pub(crate) fn limits_reader(&self) -> impl Fn(&QuotaOwner) -> Option<Limits> + use<> {
-        let root = self.nodes.plane().catalog();
+        let cluster = self.nodes.plane().catalog();
         move |owner| match owner {
             QuotaOwner::Project(id) => {
-                let limits = &root.projects().get(*id)?.spec.limits;
+                let limits = &cluster.projects().get(*id)?.spec.limits;
                 Some(Limits::new(limits.quota).with_speech(limits.speech))
             }
             QuotaOwner::Key(key) => {
-                let key = root.api_keys().get(key)?;
+                let key = cluster.api_keys().get(key)?;
                 Some(Limits::new(key.spec.limits.usage.quota))
             }
             QuotaOwner::Account(id) => {
-                let account = root.containing(id.as_str()).accounts().by_id(id.as_str())?;
+                let account = cluster
+                    .containing(id.as_str())
+                    .accounts()
+                    .by_id(id.as_str())?;
                 Some(Limits::new(Budget::of_account(account).quota))
             }
             QuotaOwner::Trunk(id) => {
-                let catalog = root.containing(id.as_str());
+                let catalog = cluster.containing(id.as_str());
                 let inbound = catalog.inbound_trunk(id).map(|trunk| &trunk.spec.options);
                 let outbound = catalog.outbound_trunk(id).map(|trunk| &trunk.spec.options);
                 let options = inbound.or(outbound)?.as_ref();

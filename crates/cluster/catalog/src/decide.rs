@@ -50,12 +50,12 @@ pub struct Facts {
 ///
 /// # Errors
 /// [`Refusal`] when a field is invalid, an object is missing, or another object claims the same calls.
-pub fn decide(root: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
-    let own = root.of_project(facts.actor.project);
+pub fn decide(cluster: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
+    let own = cluster.of_project(facts.actor.project);
     check_expected(&own, facts.expected_revision)?;
     let mut events = all_events_of(&own, command, &facts)?;
     own.check_limits(&events)?;
-    project::check_events(root, &own, &events)?;
+    project::check_events(cluster, &own, &events)?;
     own_trunks::guard(&own, &mut events)?;
     Ok(Envelope {
         event_id: facts.event_id,
@@ -72,9 +72,9 @@ pub fn decide(root: &Catalog, command: &Command, facts: Facts) -> Result<Envelop
 ///
 /// # Errors
 /// [`Refusal`], for example if another project has taken a number or an id meanwhile.
-pub fn check_across_projects(root: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
-    let own = root.of_project(envelope.actor.project);
-    project::check_events(root, &own, &envelope.events)
+pub fn check_across_projects(cluster: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
+    let own = cluster.of_project(envelope.actor.project);
+    project::check_events(cluster, &own, &envelope.events)
 }
 
 /// Checks that no setting has changed since the `expected` revision. [Bookkeeping](Envelope::is_bookkeeping) does not count.

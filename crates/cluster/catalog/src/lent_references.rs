@@ -5,14 +5,14 @@ use tandem_model::{ProjectId, ProjectSpec, ProjectState, TrunkId};
 use crate::{Catalog, Event, Object, Refusal};
 
 /// Refuses events of the default project that delete a carrier which another project uses.
-pub(crate) fn check_deletions(root: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+pub(crate) fn check_deletions(cluster: &Catalog, events: &[Event]) -> Result<(), Refusal> {
     for event in events {
         if let Event::InboundTrunkDeleted(id) = event {
-            check_not_lent(root, id)?;
+            check_not_lent(cluster, id)?;
         }
         if let Event::OutboundTrunkDeleted(id) | Event::RouteSetDeleted(id) = event {
-            for project in root.borrowers(id) {
-                check_unused(root, project.id, id, "deleted")?;
+            for project in cluster.borrowers(id) {
+                check_unused(cluster, project.id, id, "deleted")?;
             }
         }
     }
@@ -21,7 +21,7 @@ pub(crate) fn check_deletions(root: &Catalog, events: &[Event]) -> Result<(), Re
 
 /// Refuses new settings of a project that lack a carrier which the project uses.
 pub(crate) fn check_withdrawals(
-    root: &Catalog,
+    cluster: &Catalog,
     project: ProjectId,
     before: &ProjectSpec,
     after: &ProjectSpec,
@@ -33,13 +33,13 @@ pub(crate) fn check_withdrawals(
     before
         .carriers
         .iter()
-        .filter(|id| !after.carriers.contains(id) && root.carrier(id).is_some())
-        .try_for_each(|id| check_unused(root, project, id, "withdrawn"))
+        .filter(|id| !after.carriers.contains(id) && cluster.carrier(id).is_some())
+        .try_for_each(|id| check_unused(cluster, project, id, "withdrawn"))
 }
 
 /// A project's calls arrive over a lent inbound trunk even if none of its rules names that trunk.
-fn check_not_lent(root: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
-    let Some(project) = root.borrowers(id).next().map(|project| project.id) else {
+fn check_not_lent(cluster: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+    let Some(project) = cluster.borrowers(id).next().map(|project| project.id) else {
         return Ok(());
     };
     Err(Refusal::Conflict {
@@ -51,12 +51,12 @@ fn check_not_lent(root: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
 }
 
 fn check_unused(
-    root: &Catalog,
+    cluster: &Catalog,
     project: ProjectId,
     id: &TrunkId,
     change: &str,
 ) -> Result<(), Refusal> {
-    let catalog = root.of_project(project);
+    let catalog = cluster.of_project(project);
     let Some(user) = catalog.objects().find(|object| refers_to(object, id)) else {
         return Ok(());
     };

@@ -282,12 +282,12 @@ fn next_object(reader: &mut Reader) -> io::Result<Option<Event>> {
 }
 
 /// The default project, and then each other one with its objects, as [`Catalog::restored`] expects them.
-fn all_objects(root: &Catalog) -> impl Iterator<Item = Event> {
-    let reservations = root
+fn all_objects(cluster: &Catalog) -> impl Iterator<Item = Event> {
+    let reservations = cluster
         .projects()
         .requires_reservations()
         .then_some(ProjectEvent::ReservationsRequired(true));
-    let of_projects = root.of_each_project().flat_map(|catalog| {
+    let of_projects = cluster.of_each_project().flat_map(|catalog| {
         let project = catalog.project().cloned().map(ProjectEvent::Set);
         project
             .map(Event::Project)
@@ -295,8 +295,9 @@ fn all_objects(root: &Catalog) -> impl Iterator<Item = Event> {
             .chain(objects(catalog))
     });
     // The compaction comes first, where it finds nothing to forget.
-    root.cut()
-        .map(|_| Event::HistoryCompacted(Box::new(root.compaction().clone())))
+    cluster
+        .cut()
+        .map(|_| Event::HistoryCompacted(Box::new(cluster.compaction().clone())))
         .into_iter()
         .chain(of_projects)
         .chain(reservations.map(Event::Project))

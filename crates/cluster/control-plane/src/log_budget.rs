@@ -23,14 +23,14 @@ pub(crate) struct LogBudget {
 impl LogBudget {
     /// Without `space`, only the project's limit applies.
     pub(crate) fn new(
-        root: &Catalog,
+        cluster: &Catalog,
         project: ProjectId,
         now: Timestamp,
         space: Option<Space>,
     ) -> Self {
-        let written = root.log_usage().today(project, now);
+        let written = cluster.log_usage().today(project, now);
         let on_disk = (written.change_bytes + written.bookkeeping_bytes) * COPIES;
-        let limits = root
+        let limits = cluster
             .projects()
             .get(project)
             .map(|project| &project.spec.limits);

@@ -22,12 +22,12 @@ struct Measurement {
 
 impl ObjectBudget {
     /// Rejects an envelope that makes the objects larger than their limit, unless they were at least as large before.
-    pub(crate) fn check(&mut self, root: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
-        let own = root.of_project(envelope.actor.project);
+    pub(crate) fn check(&mut self, cluster: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
+        let own = cluster.of_project(envelope.actor.project);
         let limits = own.project().map(|project| &project.spec.limits);
         let budget = ProjectBudget::new(BudgetKind::Objects, limits);
         let limit = budget.max_bytes();
-        let written = root
+        let written = cluster
             .log_usage()
             .today(own.project_id(), envelope.recorded_at);
         let added = envelope.events.iter().map(encoded_len).sum::<usize>() as u64;

@@ -47,9 +47,9 @@ pub(crate) struct Submission {
 
 impl Submission {
     /// Decides the command on the log's own task.
-    pub(crate) fn decide_in_log(&self, root: &Catalog) -> Decision {
+    pub(crate) fn decide_in_log(&self, cluster: &Catalog) -> Decision {
         self.is_decided.store(true, Ordering::Relaxed);
-        (self.decide)(root)
+        (self.decide)(cluster)
     }
 }
 
@@ -77,10 +77,10 @@ impl ProjectWriter {
     }
 
     /// The project's budget now, with this node's disk.
-    pub(crate) fn log_budget(&self, root: &Catalog) -> LogBudget {
+    pub(crate) fn log_budget(&self, cluster: &Catalog) -> LogBudget {
         // If the disk has failed, the write itself reports that.
         let space = Space::measure(&self.dir).ok();
-        LogBudget::new(root, self.project, tandem_telemetry::now(), space)
+        LogBudget::new(cluster, self.project, tandem_telemetry::now(), space)
     }
 
     /// Submits a command that reads more than its project's catalog, and whose cost the requester cannot choose.
@@ -88,9 +88,9 @@ impl ProjectWriter {
         let turn = Arc::clone(&self.unprepared_turn).lock_owned().await;
         let writer = self.clone();
         let event_id = submission.event_id.clone();
-        let decide = move |root: &Catalog| -> Decision {
-            let envelope = submission.decide_in_log(root)?;
-            writer.log_budget(root).check(&envelope)?;
+        let decide = move |cluster: &Catalog| -> Decision {
+            let envelope = submission.decide_in_log(cluster)?;
+            writer.log_budget(cluster).check(&envelope)?;
             drop(turn);
             Ok(envelope)
         };
@@ -113,7 +113,7 @@ impl ProjectWriter {
 
             let is_slow = prepared.is_slow;
             let (outdated, newer) = oneshot::channel();
-            let confirm = move |root: &Catalog| prepared.confirm(root, outdated);
+            let confirm = move |cluster: &Catalog| prepared.confirm(cluster, outdated);
             let mut recording = pin!(
                 self.consensus
                     .submit_once(submission.event_id.clone(), confirm)
@@ -170,21 +170,21 @@ struct Prepared {
 
 impl Prepared {
     /// Runs on the log's task. If the decision is outdated, `outdated` gets the catalog for the next attempt.
-    fn confirm(self, root: &Catalog, outdated: oneshot::Sender<Arc<Catalog>>) -> Decision {
-        if !self.holds_for(root) {
+    fn confirm(self, cluster: &Catalog, outdated: oneshot::Sender<Arc<Catalog>>) -> Decision {
+        if !self.holds_for(cluster) {
             // The requester may have disconnected.
-            let _ = outdated.send(Arc::new(root.clone()));
+            let _ = outdated.send(Arc::new(cluster.clone()));
             return Err(Undecidable::NotApplied(OUTDATED));
         }
         self.submission.is_decided.store(true, Ordering::Relaxed);
         let envelope = self.decision?;
-        check_across_projects(root, &envelope)?;
+        check_across_projects(cluster, &envelope)?;
         Ok(envelope)
     }
 
-    fn holds_for(&self, root: &Catalog) -> bool {
+    fn holds_for(&self, cluster: &Catalog) -> bool {
         // A client may have read a revision at a node that applied it before this one did.
-        let later_revisions = self.base.revision().next()..=root.revision();
+        let later_revisions = self.base.revision().next()..=cluster.revision();
         let was_behind = self
             .submission
             .expected_revision
@@ -193,7 +193,7 @@ impl Prepared {
             && self
                 .base
                 .projects()
-                .is_unchanged_in(root.projects(), self.project)
-            && self.base.rotations().key() == root.rotations().key()
+                .is_unchanged_in(cluster.projects(), self.project)
+            && self.base.rotations().key() == cluster.rotations().key()
     }
 }

@@ -25,12 +25,12 @@ pub(crate) enum Undecidable {
 /// As [`decide`]. The key is that of `root`, which may have a rotation that this node has not applied yet.
 pub(crate) fn decide_sealed(
     vault: &Vault,
-    root: &Catalog,
+    cluster: &Catalog,
     command: &Command,
     facts: Facts,
 ) -> Result<Envelope, Undecidable> {
-    let catalog = &root.of_project(facts.actor.project);
-    let mut envelope = decide(root, &resealed(vault, catalog, command), facts)?;
+    let catalog = &cluster.of_project(facts.actor.project);
+    let mut envelope = decide(cluster, &resealed(vault, catalog, command), facts)?;
     let mut rotations = catalog.rotations().clone();
     for event in &envelope.events {
         if let Event::Vault(event) = event {

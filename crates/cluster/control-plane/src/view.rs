@@ -80,7 +80,7 @@ impl View {
             return None;
         }
         let routing = self.routing();
-        let known = routing.root().projects().get(project);
+        let known = routing.catalog().projects().get(project);
         Some(known.map(|known| known.spec.limits).unwrap_or_default())
     }
 
@@ -114,7 +114,7 @@ impl Observer for View {
         if events.any(|event| matches!(event, Event::Vault(_))) {
             self.vault.holder().follow(catalog);
             // Events of the vault have only secrets, so the changed trunks and rules come from the catalog.
-            let changes = self.routing.load().root().inbound_changes_to(catalog);
+            let changes = self.routing.load().catalog().inbound_changes_to(catalog);
             matcher.apply(catalog.revision(), &changes);
         } else {
             for (revision, envelope) in envelopes {

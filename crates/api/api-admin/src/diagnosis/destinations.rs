@@ -23,7 +23,7 @@ type AddressesByName = BTreeMap<String, Vec<IpAddr>>;
 
 /// Applies the check of destinations to stored trunks.
 pub(super) struct RestrictedTrunks<'a> {
-    root: &'a Catalog,
+    cluster: &'a Catalog,
     networks: &'a RefusedNetworks,
     carriers: OperatorCarriers,
     resolved: AddressesByName,
@@ -31,11 +31,11 @@ pub(super) struct RestrictedTrunks<'a> {
 
 impl<'a> RestrictedTrunks<'a> {
     /// Looks up the names in unguarded trunks. The gateways check those of all other trunks.
-    pub(super) async fn look_up(root: &'a Catalog, networks: &'a RefusedNetworks) -> Self {
-        let carriers = OperatorCarriers::new(root);
-        let resolved = resolve(hosts(root, &carriers)).await;
+    pub(super) async fn look_up(cluster: &'a Catalog, networks: &'a RefusedNetworks) -> Self {
+        let carriers = OperatorCarriers::new(cluster);
+        let resolved = resolve(hosts(cluster, &carriers)).await;
         Self {
-            root,
+            cluster,
             networks,
             carriers: carriers.with_addresses(|server| Some(addresses(server, &resolved))),
             resolved,
@@ -55,7 +55,7 @@ impl<'a> RestrictedTrunks<'a> {
         trunk: &OutboundTrunk,
         hop: &Destination,
     ) -> Option<String> {
-        let policy = DestinationPolicy::new(self.root, project, self.networks, &self.carriers);
+        let policy = DestinationPolicy::new(self.cluster, project, self.networks, &self.carriers);
         let addresses = addresses(hop, &self.resolved);
         let restriction = addresses
             .iter()
@@ -91,8 +91,8 @@ impl<'a> RestrictedTrunks<'a> {
 }
 
 /// The hosts of the carriers, and then those of the unguarded trunks. Empty if there are no such trunks.
-fn hosts(root: &Catalog, carriers: &OperatorCarriers) -> Vec<String> {
-    let unguarded: BTreeSet<String> = root
+fn hosts(cluster: &Catalog, carriers: &OperatorCarriers) -> Vec<String> {
+    let unguarded: BTreeSet<String> = cluster
         .of_each_project()
         .skip(1)
         .flat_map(Catalog::outbound_trunks)

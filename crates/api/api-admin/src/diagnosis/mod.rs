@@ -104,21 +104,22 @@ impl DiagnosisService {
         &self,
         projects: ProjectScope,
     ) -> Result<Vec<(ProjectId, Finding)>, ApiError> {
-        let root = self.plane.catalog();
-        let restricted = if projects == ProjectScope::All && !root.projects().is_empty() {
-            self.restricted_trunks(&root).await
+        let cluster = self.plane.catalog();
+        let restricted = if projects == ProjectScope::All && !cluster.projects().is_empty() {
+            self.restricted_trunks(&cluster).await
         } else {
             BTreeMap::new()
         };
         on_blocking_thread(self, move |this| {
-            this.findings_of_projects(&root, projects, restricted)
+            this.findings_of_projects(&cluster, projects, restricted)
         })
         .await
     }
 
-    async fn restricted_trunks(&self, root: &Catalog) -> BTreeMap<ProjectId, Vec<Finding>> {
-        let restricted = RestrictedTrunks::look_up(root, &self.networks).await;
-        root.of_each_project()
+    async fn restricted_trunks(&self, cluster: &Catalog) -> BTreeMap<ProjectId, Vec<Finding>> {
+        let restricted = RestrictedTrunks::look_up(cluster, &self.networks).await;
+        cluster
+            .of_each_project()
             .skip(1)
             .map(|catalog| {
                 let found = findings("trunks", restricted.problems(catalog));
@@ -142,16 +143,16 @@ impl DiagnosisService {
     /// `restricted` has the findings about the projects' destinations.
     fn findings_of_projects(
         &self,
-        root: &Catalog,
+        cluster: &Catalog,
         projects: ProjectScope,
         mut restricted: BTreeMap<ProjectId, Vec<Finding>>,
     ) -> Vec<(ProjectId, Finding)> {
         let mut all = Vec::new();
         if projects.contains(ProjectId::DEFAULT) {
-            let keys = findings("keys", self.overpowered_keys(root));
+            let keys = findings("keys", self.overpowered_keys(cluster));
             all.extend(keys.map(|finding| (ProjectId::DEFAULT, finding)));
         }
-        let mut catalogs = root
+        let mut catalogs = cluster
             .of_each_project()
             .filter(|catalog| projects.contains(catalog.project_id()));
         while all.len() < MAX_TOTAL_FINDINGS
@@ -234,8 +235,12 @@ fn findings(subject: &str, texts: impl Iterator<Item = String>) -> impl Iterator
 }
 
 /// The beginning of a finding that names its project; empty for the default one.
-pub(crate) fn project_prefix(root: &Catalog, id: ProjectId) -> String {
-    match root.projects().get(id).map(|project| &*project.spec.name) {
+pub(crate) fn project_prefix(cluster: &Catalog, id: ProjectId) -> String {
+    match cluster
+        .projects()
+        .get(id)
+        .map(|project| &*project.spec.name)
+    {
         None => String::new(),
         Some("") => format!("project {id}: "),
         Some(name) => format!("project {id} ({name}): "),

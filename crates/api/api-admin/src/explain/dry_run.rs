@@ -87,7 +87,7 @@ impl ExplainService {
         let cluster = self.plane.cluster_routing().updated(own);
         let uris = RequestUris::from_request_uri(&request.request_uri);
         if !request.account.is_empty() {
-            let projects = cluster.root().projects();
+            let projects = cluster.catalog().projects();
             let project = uris
                 .project(projects)
                 .unwrap_or_else(|| projects.of_object(&request.account));

@@ -60,7 +60,7 @@ impl ExplainService {
     }
 
     fn has_projects(&self) -> bool {
-        !self.plane.cluster_routing().root().projects().is_empty()
+        !self.plane.cluster_routing().catalog().projects().is_empty()
     }
 
     /// Whether a request covers other projects too: it does for an operator who acts in the default project.

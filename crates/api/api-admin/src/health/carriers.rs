@@ -7,10 +7,11 @@ use tandem_model::TrunkId;
 use tandem_outbound::Outbound;
 
 /// `root` is the catalog that has all projects.
-pub(super) fn failing(outbound: &Outbound, root: &Catalog) -> Vec<Problem> {
+pub(super) fn failing(outbound: &Outbound, cluster: &Catalog) -> Vec<Problem> {
     let problem = |trunk: &TrunkId, text: String| Problem {
         source: trunk.to_string(),
-        ..Problem::new(Check::TrunkDown, text).in_project(root.projects().of_object(trunk.as_str()))
+        ..Problem::new(Check::TrunkDown, text)
+            .in_project(cluster.projects().of_object(trunk.as_str()))
     };
     let mut problems = Vec::new();
     for (trunk, state) in outbound.trunk_states().list() {

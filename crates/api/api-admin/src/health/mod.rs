@@ -177,7 +177,7 @@ impl HealthChecks {
         problems: Vec<Problem>,
         node_ids: &[u64],
     ) -> Vec<wire::HealthProblem> {
-        let root = self.plane.catalog();
+        let cluster = self.plane.catalog();
         problems
             .into_iter()
             .filter_map(|problem| audience.view_of(problem))
@@ -186,7 +186,7 @@ impl HealthChecks {
                 let catalog = self.plane.catalog_of(project);
                 let mut problem = answer::problem(problem, &catalog, node_ids);
                 if audience.project() != project {
-                    answer::name_project(&mut problem, &project_prefix(&root, project));
+                    answer::name_project(&mut problem, &project_prefix(&cluster, project));
                 }
                 problem
             })

@@ -62,8 +62,8 @@ impl DraftPlanner {
         catalog: &Catalog,
         message: wire::Draft,
     ) -> Result<(Draft, Plan), ApiError> {
-        let root = self.plane.catalog_of(ProjectId::DEFAULT);
-        let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog, &root);
+        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
+        let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog, &cluster);
         reader.plan(message).map_err(problems::error)
     }
 }
@@ -90,7 +90,7 @@ struct DraftReader<'a> {
     refused: &'a RefusedNetworks,
     catalog: &'a Catalog,
     /// Only for the ids that other projects have taken.
-    root: &'a Catalog,
+    cluster: &'a Catalog,
     /// The position of each object in the request.
     positions: HashMap<ObjectId, usize>,
     problems: Vec<wire::Problem>,
@@ -101,13 +101,13 @@ impl<'a> DraftReader<'a> {
         vault: &'a Vault,
         refused: &'a RefusedNetworks,
         catalog: &'a Catalog,
-        root: &'a Catalog,
+        cluster: &'a Catalog,
     ) -> Self {
         Self {
             vault,
             refused,
             catalog,
-            root,
+            cluster,
             positions: HashMap::new(),
             problems: Vec::new(),
         }
@@ -189,7 +189,7 @@ impl<'a> DraftReader<'a> {
         let mut identified = Vec::with_capacity(objects.len());
         for (index, object) in objects.into_iter().enumerate() {
             let id = match &object.kind {
-                Some(kind) => stored.identify(kind, self.catalog.accounts(), self.root),
+                Some(kind) => stored.identify(kind, self.catalog.accounts(), self.cluster),
                 None => Err(wrong(
                     "",
                     "the object is empty: set a trunk, a route set, a rule, an account, a route or a webhook",

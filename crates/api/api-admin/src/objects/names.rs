@@ -96,11 +96,11 @@ impl Names {
         &self,
         kind: &Kind,
         accounts: &Accounts,
-        root: &Catalog,
+        cluster: &Catalog,
     ) -> Result<ObjectId, ApiError> {
         let id = |own: &str, name: &str, prefix: &str| match own {
             "" => self.id_for_name(Section::of(kind), name, prefix),
-            own => check_id(own).map(|()| root.available_id(self.project, own)),
+            own => check_id(own).map(|()| cluster.available_id(self.project, own)),
         };
         let id = match kind {
             Kind::InboundTrunk(trunk) => {

@@ -187,9 +187,10 @@ impl Scopes {
 }
 
 /// Of the other projects' rows by trunk, keeps those of the operator's trunks, and adds them to the total.
-fn add_lent_calls(root: &Catalog, by_trunk: &mut Vec<StatsRow>, total: &mut Vec<StatsRow>) {
+fn add_lent_calls(operator: &Catalog, by_trunk: &mut Vec<StatsRow>, total: &mut Vec<StatsRow>) {
     let is_own = |row: &StatsRow| ProjectId::split(&row.key).0.is_default();
-    by_trunk.retain(|row| is_own(row) || trunk_name(root, ProjectId::split(&row.key).1).is_some());
+    by_trunk
+        .retain(|row| is_own(row) || trunk_name(operator, ProjectId::split(&row.key).1).is_some());
     total.extend(by_trunk.iter().filter(|row| !is_own(row)).cloned());
 }
 

@@ -29,9 +29,9 @@ pub(super) fn check(
     if trunks.is_empty() {
         return Ok(());
     }
-    let root = plane.catalog_of(ProjectId::DEFAULT);
-    let carriers = OperatorCarriers::new(&root);
-    let policy = DestinationPolicy::new(&root, plane.project(), networks, &carriers);
+    let cluster = plane.catalog_of(ProjectId::DEFAULT);
+    let carriers = OperatorCarriers::new(&cluster);
+    let policy = DestinationPolicy::new(&cluster, plane.project(), networks, &carriers);
     for hop in trunks.iter().flat_map(first_hops) {
         // Example files have the addresses of RFC 5737, and can be applied in any project.
         let is_example = |ip: &IpAddr| matches!(ip, IpAddr::V4(ip) if ip.is_documentation());

@@ -111,8 +111,8 @@ impl Dispatcher {
 
     /// The catalog that has all projects, by whose names a request may select one.
     #[must_use]
-    pub fn root_catalog(&self) -> Arc<Catalog> {
-        self.of_projects.root_catalog()
+    pub fn cluster_catalog(&self) -> Arc<Catalog> {
+        self.of_projects.cluster_catalog()
     }
 
     /// Finds a method that clients can call over Twirp and gRPC.
@@ -198,8 +198,8 @@ impl Dispatcher {
         if !caller.project().is_default() || !caller.is_operator() {
             return None;
         }
-        let root = self.root_catalog();
-        if root.projects().is_empty() {
+        let cluster = self.cluster_catalog();
+        if cluster.projects().is_empty() {
             return None;
         }
         let name = (method.call_id)(request).filter(|name| !name.is_empty())?;
@@ -208,7 +208,7 @@ impl Dispatcher {
             // Boxed, so that the futures of all other requests stay small.
             Ok(_) | Err(_) => Box::pin(self.project_of_sip_call(&request.context, name)).await?,
         };
-        root.projects().get(project).map(|known| known.id)
+        cluster.projects().get(project).map(|known| known.id)
     }
 
     /// The project of the latest call with this `Call-ID`. A call of the default project wins, so that a customer cannot hide

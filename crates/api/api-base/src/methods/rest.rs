@@ -91,7 +91,7 @@ impl Dispatcher {
             name: &name,
             context: Context::read(
                 caller,
-                self.root_catalog().projects(),
+                self.cluster_catalog().projects(),
                 client_address(&parts.extensions),
                 &name,
                 header,

@@ -9,7 +9,7 @@ use tandem_wire::admin as wire;
 
 pub(super) fn update(
     settings: wire::ProjectSettings,
-    root: &Catalog,
+    operator: &Catalog,
 ) -> Result<ProjectUpdate, ApiError> {
     let limits = settings.limits.unwrap_or_default();
     let numbers = |list: wire::ProjectValues| {
@@ -25,7 +25,7 @@ pub(super) fn update(
         numbers: settings.numbers.map(numbers),
         carriers: settings
             .carriers
-            .map(|list| carriers(&list.values, root))
+            .map(|list| carriers(&list.values, operator))
             .transpose()?,
         own_trunks: settings.own_trunks.as_deref().map(own_trunks).transpose()?,
         residency: settings
@@ -84,28 +84,29 @@ fn access(field: &'static str, name: Option<&str>) -> Result<Option<ServerAccess
     .transpose()
 }
 
-fn carriers(texts: &[String], root: &Catalog) -> Result<Vec<TrunkId>, ApiError> {
+fn carriers(texts: &[String], operator: &Catalog) -> Result<Vec<TrunkId>, ApiError> {
     texts
         .iter()
-        .map(|text| carrier(text, root).map_err(|error| error.with("field", "carriers")))
+        .map(|text| carrier(text, operator).map_err(|error| error.with("field", "carriers")))
         .collect()
 }
 
 /// The id of the trunk or route set that has this id or name. The log's decision rejects an unknown one.
-fn carrier(text: &str, root: &Catalog) -> Result<TrunkId, ApiError> {
+fn carrier(text: &str, operator: &Catalog) -> Result<TrunkId, ApiError> {
     let id =
         TrunkId::try_new(text).map_err(|error| ApiError::invalid(format!("carriers: {error}")))?;
-    if root.carrier(&id).is_some() {
+    if operator.carrier(&id).is_some() {
         return Ok(id);
     }
-    let mut named = root
+    let mut named = operator
         .inbound_trunks()
         .map(|trunk| (&trunk.id, &*trunk.spec.name))
         .chain(
-            root.outbound_trunks()
+            operator
+                .outbound_trunks()
                 .map(|trunk| (&trunk.id, &*trunk.spec.name)),
         )
-        .chain(root.route_sets().map(|set| (&set.id, &*set.spec.name)))
+        .chain(operator.route_sets().map(|set| (&set.id, &*set.spec.name)))
         .filter_map(|(id, name)| (name == text).then_some(id));
     match (named.next(), named.next()) {
         (None, _) => Ok(id),

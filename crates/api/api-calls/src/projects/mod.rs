@@ -248,8 +248,8 @@ impl ProjectService {
             return Ok(self.plane.project());
         }
         let own = self.plane.project();
-        let root = self.plane.catalog_of(ProjectId::DEFAULT);
-        project_name::resolve(root.projects(), text, |id| own.is_default() || id == own)
+        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
+        project_name::resolve(cluster.projects(), text, |id| own.is_default() || id == own)
     }
 
     fn visible(&self, id: ProjectId) -> Option<Arc<Project>> {

@@ -114,7 +114,7 @@ impl Grpc {
             max_page_len: Some(MAX_PAGE_LEN),
             ..Context::read(
                 caller,
-                self.dispatcher.root_catalog().projects(),
+                self.dispatcher.cluster_catalog().projects(),
                 client,
                 route,
                 text,

@@ -28,21 +28,24 @@ pub struct OperatorCarriers {
 impl OperatorCarriers {
     /// The carriers of the root catalog, without the addresses of their names.
     #[must_use]
-    pub fn new(root: &Catalog) -> Self {
-        let networks: BTreeMap<_, _> = source_networks(root)
+    pub fn new(operator: &Catalog) -> Self {
+        let networks: BTreeMap<_, _> = source_networks(operator)
             .map(|address| (address.network(), address))
             .collect();
-        let countries: BTreeSet<_> = root
+        let countries: BTreeSet<_> = operator
             .outbound_trunks()
             .filter_map(|trunk| trunk.spec.home_country())
             .collect();
         let mut carriers = Self {
             networks: networks.into_values().cloned().collect(),
             countries: countries.into_iter().collect(),
-            blocks: root.trunk_numbers().filter_map(NumberBlock::of).collect(),
+            blocks: operator
+                .trunk_numbers()
+                .filter_map(NumberBlock::of)
+                .collect(),
             ..Self::default()
         };
-        for trunk in root.outbound_trunks() {
+        for trunk in operator.outbound_trunks() {
             for server in servers(&trunk.spec) {
                 carriers.add(Some(trunk.id.clone()), server);
             }

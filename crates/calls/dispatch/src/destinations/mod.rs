@@ -95,7 +95,7 @@ impl ChosenBy {
 /// The rules for one project other than the default one.
 #[derive(Clone, Copy)]
 pub struct DestinationPolicy<'a> {
-    root: &'a Catalog,
+    cluster: &'a Catalog,
     project: ProjectId,
     networks: &'a RefusedNetworks,
     carriers: &'a OperatorCarriers,
@@ -105,13 +105,13 @@ impl<'a> DestinationPolicy<'a> {
     /// `root` is the catalog with all projects.
     #[must_use]
     pub fn new(
-        root: &'a Catalog,
+        cluster: &'a Catalog,
         project: ProjectId,
         networks: &'a RefusedNetworks,
         carriers: &'a OperatorCarriers,
     ) -> Self {
         Self {
-            root,
+            cluster,
             project,
             networks,
             carriers,
@@ -129,7 +129,7 @@ impl<'a> DestinationPolicy<'a> {
         address: Option<SocketAddr>,
     ) -> Result<(), Restriction> {
         let own_trunks = self
-            .root
+            .cluster
             .projects()
             .get(self.project)
             .map_or(OwnTrunks::Forbidden, |project| project.spec.own_trunks);
@@ -177,7 +177,7 @@ impl<'a> DestinationPolicy<'a> {
                 let listed = || {
                     readings
                         .iter()
-                        .find_map(|number| self.root.projects().of_number(number.as_str()))
+                        .find_map(|number| self.cluster.projects().of_number(number.as_str()))
                 };
                 assigned.or_else(|| listed().filter(|_| !asserted.is_essential()))
             });
@@ -191,21 +191,29 @@ impl<'a> DestinationPolicy<'a> {
 
     /// The project for which the operator has reserved a number, or the default project if its trunks have the number.
     fn assigned_owner(&self, number: &PhoneNumber) -> Option<ProjectId> {
-        if let Some(owner) = self.root.projects().of_number(number.as_str()) {
+        if let Some(owner) = self.cluster.projects().of_number(number.as_str()) {
             return self
-                .root
+                .cluster
                 .of_project(owner)
                 .has_reserved(number)
                 .then_some(owner);
         }
-        let is_listed = self.root.inbound_trunks_of_number(number).next().is_some()
-            || self.root.outbound_trunks_of_number(number).next().is_some()
+        let is_listed = self
+            .cluster
+            .inbound_trunks_of_number(number)
+            .next()
+            .is_some()
+            || self
+                .cluster
+                .outbound_trunks_of_number(number)
+                .next()
+                .is_some()
             || self.carriers.has_block_with(number);
         is_listed.then_some(ProjectId::DEFAULT)
     }
 
     fn is_shared_with(&self, owner: ProjectId, address: SocketAddr) -> bool {
         self.carriers.contains(address)
-            || (!owner.is_default() && may_use(&self.root.of_project(owner), address))
+            || (!owner.is_default() && may_use(&self.cluster.of_project(owner), address))
     }
 }

@@ -45,7 +45,7 @@ fn project(random: u128, number: &str, own_trunks: OwnTrunks) -> Event {
     })))
 }
 
-fn root(of_bob: OwnTrunks) -> Catalog {
+fn cluster(of_bob: OwnTrunks) -> Catalog {
     let objects = [
         trunk("lent", "192.0.2.1", false),
         trunk("named", "carrier.test", false),
@@ -60,11 +60,11 @@ fn root(of_bob: OwnTrunks) -> Catalog {
 
 /// Checks a request of Bob over a trunk to a server. A name leads to 192.0.2.9 this time.
 fn check(own_trunks: OwnTrunks, trunk: &str, server: &str) -> Result<(), Restriction> {
-    let root = root(own_trunks);
+    let cluster = cluster(own_trunks);
     let bob = ProjectId::from_random(BOB);
     let networks = RefusedNetworks::new([], ["10.7.0.0/16".parse().expect("a network")])
         .with_inner_networks(&["10.0.0.0/8".parse().expect("a network")]);
-    let carriers = OperatorCarriers::new(&root)
+    let carriers = OperatorCarriers::new(&cluster)
         .with_redirections(
             &["192.0.2.4".to_owned(), ".signed.test".to_owned()],
             vec![address("192.0.2.5:5080")],
@@ -75,8 +75,8 @@ fn check(own_trunks: OwnTrunks, trunk: &str, server: &str) -> Result<(), Restric
         .host
         .parse()
         .map_or(address("192.0.2.9:5060"), |ip| socket_address(ip, &hop));
-    let chosen_by = ChosenBy::from_trunk(&root.of_project(bob), Some(&id(trunk)), &hop);
-    DestinationPolicy::new(&root, bob, &networks, &carriers).check(
+    let chosen_by = ChosenBy::from_trunk(&cluster.of_project(bob), Some(&id(trunk)), &hop);
+    DestinationPolicy::new(&cluster, bob, &networks, &carriers).check(
         chosen_by,
         &hop.host,
         Some(resolved),
@@ -137,10 +137,11 @@ fn unguarded_trunk_keeps_only_its_own_server() {
 
 #[test]
 fn foreign_numbers_count_only_at_shared_carriers() {
-    let root = root(OwnTrunks::OperatorCarriers);
+    let cluster = cluster(OwnTrunks::OperatorCarriers);
     let networks = RefusedNetworks::default();
-    let carriers = OperatorCarriers::new(&root);
-    let policy = DestinationPolicy::new(&root, ProjectId::from_random(BOB), &networks, &carriers);
+    let carriers = OperatorCarriers::new(&cluster);
+    let policy =
+        DestinationPolicy::new(&cluster, ProjectId::from_random(BOB), &networks, &carriers);
     for (name, value, is_foreign) in [
         ("From", "<sip:+14155550101@a>", true),
         ("From", "<sip:4155550101@a>", true),

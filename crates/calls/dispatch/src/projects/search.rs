@@ -85,8 +85,8 @@ impl<'a> ProjectSearch<'a> {
     pub(super) fn new(routing: &'a ClusterRouting, invite: &'a Invite<'a>) -> Self {
         Self {
             routing,
-            projects: routing.root().projects(),
-            default: routing.root.matcher(),
+            projects: routing.catalog().projects(),
+            default: routing.default.matcher(),
             invite,
         }
     }
@@ -138,7 +138,7 @@ impl<'a> ProjectSearch<'a> {
     }
 
     fn is_operators(&self, trunk: &InboundTrunk) -> bool {
-        self.routing.root().inbound_trunk(&trunk.id).is_some()
+        self.routing.catalog().inbound_trunk(&trunk.id).is_some()
     }
 
     fn by_number(&self) -> Option<ProjectId> {
@@ -147,7 +147,7 @@ impl<'a> ProjectSearch<'a> {
             return of_to.map(|owner| owner.project);
         };
         // A carrier at which the operator registers has the same Request-URI for the numbers of all projects.
-        if self.routing.root().registers_as(target) {
+        if self.routing.catalog().registers_as(target) {
             return Some(of_to.map_or(ProjectId::DEFAULT, |owner| owner.project));
         }
         // Some registrars drop the parameter that names the project, and another project may have listed the registered user.
@@ -260,7 +260,7 @@ impl<'a> ProjectSearch<'a> {
         let is_listed = claim.is_listed()
             || self
                 .routing
-                .root()
+                .catalog()
                 .inbound_trunks_of_number(&claim.number)
                 .next()
                 .is_some();

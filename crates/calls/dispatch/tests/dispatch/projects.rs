@@ -115,8 +115,8 @@ impl Cluster {
     }
 
     fn run(&mut self, project: ProjectId, command: &Command) -> Result<Vec<Event>, Refusal> {
-        let mut root = self.0.root().clone();
-        let step = root.revision().next().0;
+        let mut cluster = self.0.catalog().clone();
+        let step = cluster.revision().next().0;
         let facts = Facts {
             event_id: EventId::from_random(step.into()),
             random: step.into(),
@@ -128,11 +128,11 @@ impl Cluster {
             comment: "".into(),
             expected_revision: None,
         };
-        let envelope = decide(&root, command, facts)?;
-        root.apply(&envelope);
+        let envelope = decide(&cluster, command, facts)?;
+        cluster.apply(&envelope);
         self.0 = self
             .0
-            .updated(self.0.of_project(OPERATOR).with_catalog(root));
+            .updated(self.0.of_project(OPERATOR).with_catalog(cluster));
         Ok(envelope.events)
     }
 

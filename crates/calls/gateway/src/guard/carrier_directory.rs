@@ -75,15 +75,15 @@ impl CarrierDirectory {
     }
 
     /// The carriers of this root catalog, with the addresses that are known so far.
-    pub(super) fn carriers(&self, root: &Catalog) -> Arc<OperatorCarriers> {
+    pub(super) fn carriers(&self, cluster: &Catalog) -> Arc<OperatorCarriers> {
         // The changes of other projects do not count, so they cannot make a SIP thread do this work.
-        let revision = root
+        let revision = cluster
             .revision()
             .0
-            .saturating_sub(root.revisions_since_change());
+            .saturating_sub(cluster.revisions_since_change());
         let mut state = lock(&self.state);
         if state.revision.replace(revision) != Some(revision) {
-            let carriers = OperatorCarriers::new(root)
+            let carriers = OperatorCarriers::new(cluster)
                 .with_redirections(&self.redirect_hosts, state.redirected.to_vec())
                 .with_addresses(|server| {
                     let resolved = state.resolved.get(&name(server))?;
@@ -98,11 +98,11 @@ impl CarrierDirectory {
     /// Looks up the names that are new or due, in the root catalog as it is after any earlier round.
     pub(super) async fn refresh(
         &self,
-        root: impl Fn() -> Arc<Catalog> + Send,
+        cluster: impl Fn() -> Arc<Catalog> + Send,
         resolver: &Resolver,
     ) {
         let _round = self.round.lock().await;
-        let due = self.due_servers(&root());
+        let due = self.due_servers(&cluster());
         let mut lookups = futures::stream::iter(due)
             .map(|server| look_up(server, resolver.clone()))
             .buffer_unordered(MAX_LOOKUPS);
@@ -112,8 +112,8 @@ impl CarrierDirectory {
     }
 
     /// Also forgets the names that no trunk has any more.
-    fn due_servers(&self, root: &Catalog) -> Vec<Destination> {
-        let carriers = self.carriers(root);
+    fn due_servers(&self, cluster: &Catalog) -> Vec<Destination> {
+        let carriers = self.carriers(cluster);
         let now = Instant::now();
         let mut state = lock(&self.state);
         if state.idle_until.is_some_and(|until| now < until) {

@@ -63,8 +63,8 @@ impl DestinationGuard {
         let mut ticks = coarse_interval(CHECK_INTERVAL);
         loop {
             ticks.tick().await;
-            if !self.root().projects().is_empty() {
-                self.directory.refresh(|| self.root(), &resolver).await;
+            if !self.cluster().projects().is_empty() {
+                self.directory.refresh(|| self.cluster(), &resolver).await;
             }
         }
     }
@@ -76,7 +76,7 @@ impl DestinationGuard {
             && self.carriers().is_resolving()
             && !is_lent(request, &self.plane.catalog_of(project))
         {
-            self.directory.refresh(|| self.root(), resolver).await;
+            self.directory.refresh(|| self.cluster(), resolver).await;
         }
     }
 
@@ -211,7 +211,7 @@ impl DestinationGuard {
         for (name, value) in &transfer.headers {
             asserted.add(name, value);
         }
-        DestinationPolicy::new(&self.root(), project, &self.networks, &self.carriers())
+        DestinationPolicy::new(&self.cluster(), project, &self.networks, &self.carriers())
             .check_numbers(&asserted, peer)
             .map_err(denied)
     }
@@ -224,8 +224,8 @@ impl DestinationGuard {
         hop: &Destination,
         targets: &[Flow],
     ) -> LookupResult {
-        let root = self.root();
-        let catalog = root.containing(trunk.id.as_str());
+        let cluster = self.cluster();
+        let catalog = cluster.containing(trunk.id.as_str());
         let asserted = AssertedNumbers::from_registration(&trunk.spec);
         let chosen_by = ChosenBy::from_trunk(catalog, Some(&trunk.id), hop);
         match self.allowed(project, chosen_by, &hop.host, &asserted, targets) {
@@ -248,9 +248,9 @@ impl DestinationGuard {
         if project.is_default() {
             return Ok(targets.to_vec());
         }
-        let root = self.root();
-        let carriers = self.directory.carriers(&root);
-        let policy = DestinationPolicy::new(&root, project, &self.networks, &carriers);
+        let cluster = self.cluster();
+        let carriers = self.directory.carriers(&cluster);
+        let policy = DestinationPolicy::new(&cluster, project, &self.networks, &carriers);
         let check = |flow: &Flow| {
             policy.check(chosen_by, host, Some(flow.peer))?;
             // No firewall stands between a node and the services at its own public address.
@@ -274,13 +274,13 @@ impl DestinationGuard {
         Ok(allowed)
     }
 
-    fn root(&self) -> Arc<Catalog> {
+    fn cluster(&self) -> Arc<Catalog> {
         self.plane.catalog_of(ProjectId::DEFAULT)
     }
 
     /// The same `Arc` for as long as the operator's trunks and their addresses stay the same.
     pub(crate) fn carriers(&self) -> Arc<OperatorCarriers> {
-        self.directory.carriers(&self.root())
+        self.directory.carriers(&self.cluster())
     }
 }
 

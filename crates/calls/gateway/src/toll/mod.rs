@@ -124,7 +124,7 @@ pub(crate) fn admit_inbound(
 ) -> Result<(), Refused> {
     let routing = services.plane.cluster_routing();
     let project = routing
-        .root()
+        .catalog()
         .projects()
         .get(call.project())
         .filter(|_| !is_emergency);

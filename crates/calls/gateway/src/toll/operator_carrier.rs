@@ -26,22 +26,22 @@ pub(crate) struct OperatorCarrier {
 
 impl OperatorCarrier {
     /// `None` for a project's own trunk. A trunk that was withdrawn during the call still counts.
-    pub(crate) fn from_outbound_call(root: &Catalog, trunk: &TrunkId) -> Option<Self> {
-        root.outbound_trunk(trunk).map(|trunk| Self {
+    pub(crate) fn from_outbound_call(operator: &Catalog, trunk: &TrunkId) -> Option<Self> {
+        operator.outbound_trunk(trunk).map(|trunk| Self {
             trunks: vec![Arc::clone(trunk)],
         })
     }
 
     /// `None` for a project's own carrier. `at_peer` has the operator's outbound trunks at the caller's address.
     pub(crate) fn from_inbound_call(
-        root: &Catalog,
+        operator: &Catalog,
         project: ProjectId,
         trunk: Option<&TrunkId>,
         called: &PhoneNumber,
         at_peer: &[TrunkId],
     ) -> Option<Self> {
-        let own = root.of_project(project);
-        let inbound = trunk.and_then(|id| root.inbound_trunk(id));
+        let own = operator.of_project(project);
+        let inbound = trunk.and_then(|id| operator.inbound_trunk(id));
         let is_operators_number = inbound.is_some() || own.has_reserved(called);
         let has_own_account = own.project()?.spec.own_trunks == OwnTrunks::OperatorCarriers;
         if !is_operators_number && (at_peer.is_empty() || has_own_account) {
@@ -49,25 +49,25 @@ impl OperatorCarrier {
         }
         // Carriers send from more addresses than the one that receives calls.
         let of_carrier = match inbound {
-            Some(inbound) if at_peer.is_empty() => trunks_within(root, inbound),
+            Some(inbound) if at_peer.is_empty() => trunks_within(operator, inbound),
             Some(_) | None => at_peer.to_vec(),
         };
         Some(if of_carrier.iter().any(|id| own.is_lent(id)) {
-            Self::new(root, of_carrier.iter().filter(|id| own.is_lent(id)))
+            Self::new(operator, of_carrier.iter().filter(|id| own.is_lent(id)))
         } else if !of_carrier.is_empty() {
-            Self::new(root, &of_carrier)
+            Self::new(operator, &of_carrier)
         } else if inbound.is_some() && own.lent_trunk_ids().next().is_none() {
-            Self::new(root, root.outbound_trunks().map(|trunk| &trunk.id))
+            Self::new(operator, operator.outbound_trunks().map(|trunk| &trunk.id))
         } else {
-            Self::new(root, own.lent_trunk_ids())
+            Self::new(operator, own.lent_trunk_ids())
         })
     }
 
-    fn new<'a>(root: &Catalog, ids: impl IntoIterator<Item = &'a TrunkId>) -> Self {
+    fn new<'a>(operator: &Catalog, ids: impl IntoIterator<Item = &'a TrunkId>) -> Self {
         Self {
             trunks: ids
                 .into_iter()
-                .filter_map(|id| root.outbound_trunk(id).cloned())
+                .filter_map(|id| operator.outbound_trunk(id).cloned())
                 .collect(),
         }
     }
@@ -104,7 +104,7 @@ impl OperatorCarrier {
 }
 
 /// The operator's outbound trunks whose IP address an inbound trunk lists.
-fn trunks_within(root: &Catalog, inbound: &InboundTrunk) -> Vec<TrunkId> {
+fn trunks_within(operator: &Catalog, inbound: &InboundTrunk) -> Vec<TrunkId> {
     let is_listed = |ip: IpAddr| {
         inbound
             .spec
@@ -112,7 +112,8 @@ fn trunks_within(root: &Catalog, inbound: &InboundTrunk) -> Vec<TrunkId> {
             .iter()
             .any(|network| network.contains(ip))
     };
-    root.outbound_trunks()
+    operator
+        .outbound_trunks()
         .filter(|trunk| first_hop(&trunk.spec).host.parse().is_ok_and(is_listed))
         .map(|trunk| trunk.id.clone())
         .collect()

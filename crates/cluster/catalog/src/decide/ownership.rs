@@ -45,19 +45,25 @@ impl Overlap<'_> {
 
 /// Checks the numbers that the operator newly reserves. They may be among those of a trunk that is lent to the project.
 pub(super) fn check_reservations(
-    root: &Catalog,
+    cluster: &Catalog,
     project: ProjectId,
     spec: &ProjectSpec,
     before: &ProjectSpec,
 ) -> Result<(), Refusal> {
     let added = missing_numbers(&spec.numbers, &before.numbers);
-    overlap_with_projects(root, project, &added)
-        .or_else(|| overlap_with_default(root, project, &added, |id, _| spec.carriers.contains(id)))
+    overlap_with_projects(cluster, project, &added)
+        .or_else(|| {
+            overlap_with_default(cluster, project, &added, |id, _| spec.carriers.contains(id))
+        })
         .map_or(Ok(()), |overlap| Err(overlap.refusal(ProjectId::DEFAULT)))
 }
 
 /// Checks the inbound trunks that `events` write to the catalog `own`.
-pub(super) fn check_trunks(root: &Catalog, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+pub(super) fn check_trunks(
+    cluster: &Catalog,
+    own: &Catalog,
+    events: &[Event],
+) -> Result<(), Refusal> {
     let project = own.project_id();
     let trunks = || events.iter().filter_map(Event::inbound_trunk);
     // A prefix is compared with every number below it, so its repetitions would take quadratic time.
@@ -75,20 +81,20 @@ pub(super) fn check_trunks(root: &Catalog, own: &Catalog, events: &[Event]) -> R
         .collect();
     // Before the next check, so that the answer does not show which numbers are in use.
     if !project.is_default()
-        && root.projects().requires_reservations()
+        && cluster.projects().requires_reservations()
         && let Some(entry) = added.first()
     {
         return Err(unavailable(entry));
     }
-    if let Some(overlap) = overlap_of_listing(root, project, &added) {
+    if let Some(overlap) = overlap_of_listing(cluster, project, &added) {
         return Err(overlap.refusal(project));
     }
-    trunks().try_for_each(|trunk| check_extensions(root, own, trunk))
+    trunks().try_for_each(|trunk| check_extensions(cluster, own, trunk))
 }
 
 /// Equal extensions of two trunks are left to [`check_extensions`].
 fn overlap_of_listing<'a>(
-    root: &Catalog,
+    cluster: &Catalog,
     project: ProjectId,
     entries: &[&'a PhoneNumber],
 ) -> Option<Overlap<'a>> {
@@ -97,26 +103,26 @@ fn overlap_of_listing<'a>(
         .copied()
         .partition(|entry| entry.is_extension());
     let owned_by_other = |entry: &'a PhoneNumber| {
-        let owner = root.projects().of_number(entry.as_str())?;
+        let owner = cluster.projects().of_number(entry.as_str())?;
         (owner != project).then_some(Overlap { entry, owner })
     };
-    overlap_with_projects(root, project, &public)
-        .or_else(|| overlap_with_default(root, project, &public, |_, _| false))
+    overlap_with_projects(cluster, project, &public)
+        .or_else(|| overlap_with_default(cluster, project, &public, |_, _| false))
         .or_else(|| extensions.iter().copied().find_map(owned_by_other))
         .or_else(|| {
-            overlap_with_default(root, project, &extensions, |_, listed| {
+            overlap_with_default(cluster, project, &extensions, |_, listed| {
                 listed.is_extension()
             })
         })
 }
 
 fn overlap_with_projects<'a>(
-    root: &Catalog,
+    cluster: &Catalog,
     project: ProjectId,
     entries: &[&'a PhoneNumber],
 ) -> Option<Overlap<'a>> {
     entries.iter().copied().find_map(|entry| {
-        let owner = root.projects().rival(project, entry)?;
+        let owner = cluster.projects().rival(project, entry)?;
         Some(Overlap { entry, owner })
     })
 }
@@ -124,7 +130,7 @@ fn overlap_with_projects<'a>(
 /// The default project's numbers are not in the index, so that a cluster without projects pays nothing for it. `is_shared`
 /// exempts an entry of one of its trunks.
 fn overlap_with_default<'a>(
-    root: &Catalog,
+    cluster: &Catalog,
     project: ProjectId,
     entries: &[&'a PhoneNumber],
     is_shared: impl Fn(&TrunkId, &PhoneNumber) -> bool,
@@ -135,7 +141,7 @@ fn overlap_with_default<'a>(
     let owner = ProjectId::DEFAULT;
     let wanted = NumberOwners::of(project, entries.iter().copied());
     let listed =
-        root.inbound_trunks().find_map(|trunk| {
+        cluster.inbound_trunks().find_map(|trunk| {
             trunk.spec.numbers.iter().find(|listed| {
                 wanted.rival(owner, listed).is_some() && !is_shared(&trunk.id, listed)
             })
@@ -149,8 +155,8 @@ fn overlap_with_default<'a>(
 }
 
 /// Runs for every change of a trunk, because a new address can take another project's calls just as a new number can.
-fn check_extensions(root: &Catalog, own: &Catalog, trunk: &InboundTrunk) -> Result<(), Refusal> {
-    let projects = root.projects();
+fn check_extensions(cluster: &Catalog, own: &Catalog, trunk: &InboundTrunk) -> Result<(), Refusal> {
+    let projects = cluster.projects();
     let is_shared =
         |entry: &&PhoneNumber| entry.is_extension() && projects.of_number(entry.as_str()).is_none();
     let mut compared = HashSet::new();
@@ -160,7 +166,11 @@ fn check_extensions(root: &Catalog, own: &Catalog, trunk: &InboundTrunk) -> Resu
             .into_iter()
             .chain([ProjectId::DEFAULT])
             .filter(|other| *other != own.project_id())
-            .flat_map(|other| root.objects_of(other).inbound_trunks_of_number(extension))
+            .flat_map(|other| {
+                cluster
+                    .objects_of(other)
+                    .inbound_trunks_of_number(extension)
+            })
             .any(|other| {
                 compared.insert(other.id.as_str()) && !are_distinguishable(&trunk.spec, &other.spec)
             });

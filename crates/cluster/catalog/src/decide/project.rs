@@ -20,18 +20,18 @@ const MAX_NAME_LEN: usize = 64;
 const MAX_DOMAIN_LEN: usize = 253;
 
 pub(super) fn decide(
-    root: &Catalog,
+    cluster: &Catalog,
     command: &ProjectCommand,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    api_key::check_requester(root.api_keys(), facts)?;
+    api_key::check_requester(cluster.api_keys(), facts)?;
     match command {
         ProjectCommand::Create(settings, secret, form) => {
-            create(root, settings, secret, *form, facts)
+            create(cluster, settings, secret, *form, facts)
         }
-        ProjectCommand::Update(id, change) => update(root, *id, change, facts),
+        ProjectCommand::Update(id, change) => update(cluster, *id, change, facts),
         ProjectCommand::RequireReservations(is_required) => {
-            let is_change = *is_required != root.projects().requires_reservations();
+            let is_change = *is_required != cluster.projects().requires_reservations();
             let event = Event::Project(ProjectEvent::ReservationsRequired(*is_required));
             Ok(Vec::from_iter(is_change.then_some(event)))
         }
@@ -39,13 +39,13 @@ pub(super) fn decide(
 }
 
 fn create(
-    root: &Catalog,
+    cluster: &Catalog,
     settings: &ProjectUpdate,
     secret: &Sealed,
     form: ApiKeyForm,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    let projects = root.projects();
+    let projects = cluster.projects();
     if projects.len() >= Projects::MAX {
         let text = format!(
             "there are {} projects, which is the maximum: use another cluster",
@@ -57,9 +57,9 @@ fn create(
         projects.get(*id).is_none()
     });
     let spec = settings.applied_to(&ProjectSpec::default());
-    check_spec(root, id, &spec, &ProjectSpec::default())?;
+    check_spec(cluster, id, &spec, &ProjectSpec::default())?;
     let first = ApiKeySpec::new(Role::Editor, "first key");
-    let key = api_key::create(root.api_keys(), id, &first, secret, form, facts)?;
+    let key = api_key::create(cluster.api_keys(), id, &first, secret, form, facts)?;
     let project = Project {
         id,
         stamps: stamps(None, facts.recorded_at),
@@ -73,13 +73,16 @@ fn create(
 }
 
 fn update(
-    root: &Catalog,
+    cluster: &Catalog,
     id: ProjectId,
     change: &ProjectUpdate,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
     let text = "there is no project with this id: see `tandem project list`";
-    let stored = root.projects().get(id).ok_or(Refusal::NotFound { text })?;
+    let stored = cluster
+        .projects()
+        .get(id)
+        .ok_or(Refusal::NotFound { text })?;
     let spec = change.applied_to(&stored.spec);
     if spec == stored.spec {
         return Ok(Vec::new());
@@ -91,16 +94,16 @@ fn update(
         ..ProjectUpdate::default()
     };
     if *change != only_state {
-        check_spec(root, id, &spec, &stored.spec)?;
+        check_spec(cluster, id, &spec, &stored.spec)?;
     }
-    lent_references::check_withdrawals(root, id, &stored.spec, &spec)?;
+    lent_references::check_withdrawals(cluster, id, &stored.spec, &spec)?;
     let is_closed = spec.state == ProjectState::Closed;
     let project = Project {
         stamps: stamps(Some(stored.stamps), facts.recorded_at),
         spec,
         ..Project::clone(stored)
     };
-    let revocations = root
+    let revocations = cluster
         .api_keys()
         .of_project(id)
         .filter(|_| is_closed)
@@ -122,7 +125,7 @@ fn check_open(project: &Project) -> Result<(), Refusal> {
 }
 
 fn check_spec(
-    root: &Catalog,
+    cluster: &Catalog,
     id: ProjectId,
     spec: &ProjectSpec,
     before: &ProjectSpec,
@@ -134,8 +137,8 @@ fn check_spec(
         );
         return Err(Refusal::invalid("name", text));
     }
-    check_domain(root.projects(), id, &spec.domain)?;
-    let is_unknown = |id| !before.carriers.contains(id) && root.carrier(id).is_none();
+    check_domain(cluster.projects(), id, &spec.domain)?;
+    let is_unknown = |id| !before.carriers.contains(id) && cluster.carrier(id).is_none();
     if let Some(unknown) = spec.carriers.iter().find(|id| is_unknown(id)) {
         let text = format!(
             "carriers has {unknown}, which is not a trunk or route set of the default project: write the name or id of one"
@@ -143,7 +146,7 @@ fn check_spec(
         return Err(Refusal::invalid("carriers", text));
     }
     check_numbers_with_blocks("numbers", &spec.numbers)?;
-    ownership::check_reservations(root, id, spec, before)
+    ownership::check_reservations(cluster, id, spec, before)
 }
 
 fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), Refusal> {
@@ -166,18 +169,22 @@ fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), 
 }
 
 /// Checks the events that a command has led to in the catalog `own`, against the other projects of `root`.
-pub(super) fn check_events(root: &Catalog, own: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+pub(super) fn check_events(
+    cluster: &Catalog,
+    own: &Catalog,
+    events: &[Event],
+) -> Result<(), Refusal> {
     if let Some(project) = own.project() {
         check_within_project(project, events)?;
     }
-    if root.projects().is_empty() {
+    if cluster.projects().is_empty() {
         return Ok(());
     }
     for event in events {
-        check_id(root, own, event)?;
+        check_id(cluster, own, event)?;
     }
     lent_references::check_deletions(own, events)?;
-    ownership::check_trunks(root, own, events)
+    ownership::check_trunks(cluster, own, events)
 }
 
 fn check_within_project(project: &Project, events: &[Event]) -> Result<(), Refusal> {
@@ -220,11 +227,11 @@ fn check_within_project(project: &Project, events: &[Event]) -> Result<(), Refus
 }
 
 /// Drafts and rollbacks choose their ids, and a lent trunk can be named like an own one.
-fn check_id(root: &Catalog, own: &Catalog, event: &Event) -> Result<(), Refusal> {
+fn check_id(cluster: &Catalog, own: &Catalog, event: &Event) -> Result<(), Refusal> {
     let Some(id) = event.object_id().filter(ObjectId::is_unique_in_cluster) else {
         return Ok(());
     };
-    if root
+    if cluster
         .project_of_id(id.as_str())
         .is_none_or(|owner| owner == own.project_id())
     {

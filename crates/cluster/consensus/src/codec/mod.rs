@@ -94,8 +94,8 @@ pub fn decode(bytes: Bytes) -> Result<Envelope, DecodeError> {
 ///
 /// # Errors
 /// [`DecodeError`] when anything in the bytes is unknown to this release, or a delta does not fit the catalog.
-pub fn decode_after(root: &Catalog, bytes: Bytes) -> Result<Arc<Envelope>, DecodeError> {
-    StoredEnvelope::decode(bytes)?.resolve(root)
+pub fn decode_after(cluster: &Catalog, bytes: Bytes) -> Result<Arc<Envelope>, DecodeError> {
+    StoredEnvelope::decode(bytes)?.resolve(cluster)
 }
 
 /// Decodes a message, and rejects unknown fields.

@@ -44,19 +44,19 @@ impl StoredEnvelope {
         schema: Schema,
         envelope: &Envelope,
         encoded: &[u8],
-        root: &Catalog,
+        cluster: &Catalog,
     ) -> Option<Self> {
         let project = envelope.actor.project;
         let outlines = Outline::of(encoded).ok()?.events;
         let delta_for = |event: &Event, bytes: usize| {
             let subject = Subject::from_event(event)?;
             if bytes < MIN_DELTA_EVENT_BYTES
-                || root.delta_chains().length(subject.chain_key(project)) >= MAX_CHAIN_LENGTH
+                || cluster.delta_chains().length(subject.chain_key(project)) >= MAX_CHAIN_LENGTH
             {
                 return None;
             }
             let former = subject
-                .state_in(root, project)
+                .state_in(cluster, project)
                 .filter(|former| !is_closed_project(former))?;
             Delta::between(schema, former, event, bytes)
         };
@@ -125,9 +125,11 @@ impl StoredEnvelope {
     }
 
     /// The whole envelope. `root` is the catalog at the revision before it.
-    pub(crate) fn resolve(&self, root: &Catalog) -> Parsed<Arc<Envelope>> {
+    pub(crate) fn resolve(&self, cluster: &Catalog) -> Parsed<Arc<Envelope>> {
         self.resolve_with(|delta| {
-            let former = delta.subject().state_in(root, self.partial.actor.project);
+            let former = delta
+                .subject()
+                .state_in(cluster, self.partial.actor.project);
             delta.apply(former.ok_or(DecodeError::WrongFormerVersion)?)
         })
     }

@@ -184,7 +184,7 @@ impl ControlPlane {
     ) -> Result<Recorded, SubmitError<Undecidable>> {
         if project.is_default() {
             let event_id = submission.event_id.clone();
-            let decide = move |root: &Catalog| submission.decide_in_log(root);
+            let decide = move |cluster: &Catalog| submission.decide_in_log(cluster);
             return self.consensus().submit_once(event_id, decide).await;
         }
         let writer = self.writer(project);

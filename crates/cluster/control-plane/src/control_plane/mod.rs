@@ -202,21 +202,21 @@ impl ControlPlane {
     /// The catalog of the last applied revision. That of a project is [redacted](Catalog::redacted), because clients read it.
     #[must_use]
     pub fn catalog(&self) -> Arc<Catalog> {
-        let root = self.inner.consensus.catalog();
+        let cluster = self.inner.consensus.catalog();
         if self.project.is_default() {
-            return root;
+            return cluster;
         }
-        Arc::new(root.of_project(self.project).redacted())
+        Arc::new(cluster.of_project(self.project).redacted())
     }
 
     /// The complete catalog of any project, for code that serves calls.
     #[must_use]
     pub fn catalog_of(&self, project: ProjectId) -> Arc<Catalog> {
-        let root = self.inner.consensus.catalog();
+        let cluster = self.inner.consensus.catalog();
         if project.is_default() {
-            return root;
+            return cluster;
         }
-        Arc::new(root.of_project(project))
+        Arc::new(cluster.of_project(project))
     }
 
     /// The limits of a project; `None` for the default project, which has none. A project that this node does not know yet

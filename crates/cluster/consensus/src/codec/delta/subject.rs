@@ -70,14 +70,14 @@ impl Subject {
     }
 
     /// The event that would store the subject as it is in the root catalog. `project` is the actor's.
-    pub(crate) fn state_in(&self, root: &Catalog, project: ProjectId) -> Option<Event> {
+    pub(crate) fn state_in(&self, cluster: &Catalog, project: ProjectId) -> Option<Event> {
         Some(match self {
-            Self::Object(id) => Event::updated(root.of_project(project).object(id)?),
+            Self::Object(id) => Event::updated(cluster.of_project(project).object(id)?),
             Self::Project(id) => {
-                Event::Project(ProjectEvent::Set(Arc::clone(root.projects().get(*id)?)))
+                Event::Project(ProjectEvent::Set(Arc::clone(cluster.projects().get(*id)?)))
             }
             Self::PolicyTests => {
-                Event::PolicyTestsSet(Arc::clone(root.of_project(project).policy_tests()))
+                Event::PolicyTestsSet(Arc::clone(cluster.of_project(project).policy_tests()))
             }
         })
     }
