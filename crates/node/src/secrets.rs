@@ -137,7 +137,7 @@ fn fits(plane: &ControlPlane, note: &str) -> bool {
     // Stored secrets decide. A catalog without any cannot show a changed key, so the note decides then.
     plane
         .vault()
-        .opens_any(&plane.catalog())
+        .opens_any(&plane.cluster_catalog())
         .unwrap_or(is_unbound)
 }
 

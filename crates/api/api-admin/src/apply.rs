@@ -15,7 +15,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::signer::SigningKeyGenerator;
 use tandem_api_base::warnings::Warnings;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
-use tandem_catalog::{Catalog, Command, Draft, Event, Object, Refusal, check_expected};
+use tandem_catalog::{Command, Draft, Event, Object, ProjectCatalog, Refusal, check_expected};
 use tandem_control_plane::{ControlPlane, Vault};
 use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
@@ -135,7 +135,7 @@ impl DraftService {
     }
 
     /// Refuses to plan against another revision than the expected one. The log checks again when it decides.
-    fn check_expected(&self, context: &Context, catalog: &Catalog) -> Result<(), Refusal> {
+    fn check_expected(&self, context: &Context, catalog: &ProjectCatalog) -> Result<(), Refusal> {
         // A repeated request has advanced the revision itself.
         let is_repeat = context
             .event_id
@@ -145,7 +145,7 @@ impl DraftService {
     }
 
     /// Each warning once, for the first object that has it.
-    fn draft_warnings(&self, draft: &Draft, after: &Catalog) -> Vec<wire::Problem> {
+    fn draft_warnings(&self, draft: &Draft, after: &ProjectCatalog) -> Vec<wire::Problem> {
         let mut seen = HashSet::new();
         draft
             .put
@@ -172,7 +172,7 @@ fn check_deletions(draft: &Draft, max: u32) -> Result<(), ApiError> {
         .with("deletions", count.to_string()))
 }
 
-fn change_of(vault: &Vault, before: &Catalog, event: &Event) -> Option<wire::ObjectChange> {
+fn change_of(vault: &Vault, before: &ProjectCatalog, event: &Event) -> Option<wire::ObjectChange> {
     if let Event::PolicyTestsSet(tests) = event {
         return setting(event).filter(|_| before.policy_tests() != tests);
     }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::placement::GatewayState;
 use tandem_membership::nodes::{NodeInfo, Nodes, SipAddress};
@@ -77,7 +77,7 @@ impl CarrierService {
     }
 }
 
-fn inbound_trunk<'a>(catalog: &'a Catalog, id: &str) -> Result<&'a InboundTrunk, ApiError> {
+fn inbound_trunk<'a>(catalog: &'a ProjectCatalog, id: &str) -> Result<&'a InboundTrunk, ApiError> {
     TrunkId::try_new(id)
         .ok()
         .and_then(|id| catalog.inbound_trunk(&id))

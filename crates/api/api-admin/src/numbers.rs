@@ -5,7 +5,7 @@ use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, Handles, Outcome};
-use tandem_catalog::Catalog;
+use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::BuiltInRule;
 use tandem_dispatch::directory::{NumberDirectory, NumberEntry};
@@ -59,6 +59,7 @@ impl NumberService {
     ) -> Answer<wire::ListNumbersResponse> {
         let routing = self.plane.routing();
         let catalog = routing.catalog();
+        let customers = self.plane.customers();
         let directory = NumberDirectory::new(&routing);
         let paging = paging.at_most(MAX_SORTED_RULES / directory.general_rule_count().max(1));
         let search = normalize(&request.search);
@@ -79,7 +80,10 @@ impl NumberService {
             .filter(|(_, trunk)| request.trunk_id.is_empty() || *trunk == request.trunk_id)
             .map(|(number, trunk)| {
                 let key = [number.to_owned(), trunk.to_owned()];
-                (key, item(number, directory.entry(trunk, number), catalog))
+                (
+                    key,
+                    item(number, directory.entry(trunk, number), catalog, &customers),
+                )
             })
             .filter(|(key, _)| paging.is_ahead(key));
         let page = paging.take(items);
@@ -96,11 +100,16 @@ fn is_found(number: &str, search: &str) -> bool {
         || NumberBlock::of(&PhoneNumber::new(number)).is_some_and(|block| block.contains(search))
 }
 
-fn item(number: &str, entry: NumberEntry<'_>, catalog: &Catalog) -> wire::NumberRouting {
+fn item(
+    number: &str,
+    entry: NumberEntry<'_>,
+    catalog: &ProjectCatalog,
+    customers: &Projects,
+) -> wire::NumberRouting {
     let trunk = TrunkId::try_new(entry.trunk_id)
         .ok()
         .and_then(|id| catalog.inbound_trunk(&id));
-    let owner = catalog.projects().of_number(number);
+    let owner = customers.of_number(number);
     let mut item = wire::NumberRouting {
         number: shown(number).to_owned(),
         trunk_id: entry.trunk_id.to_owned(),
@@ -141,7 +150,7 @@ fn shown(number: &str) -> &str {
         .unwrap_or(number)
 }
 
-fn number_rule(rule: &DispatchRule, number: &str, catalog: &Catalog) -> wire::NumberRule {
+fn number_rule(rule: &DispatchRule, number: &str, catalog: &ProjectCatalog) -> wire::NumberRule {
     let account =
         BuiltInRule::of(rule.id.as_str()).and_then(|_| catalog.accounts().by_number(number));
     let destination = match account {

@@ -13,7 +13,7 @@ use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ProjectId, TrunkId};
+use tandem_model::TrunkId;
 use tandem_outbound::{TrunkChooser, TrunkFailure};
 use tandem_wire::admin as wire;
 
@@ -48,7 +48,7 @@ impl TrunkHealthService {
             &request.page_token,
         )?;
         let ids = &request.trunk_ids;
-        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
+        let cluster = self.plane.cluster_catalog();
         let projects = read_scope(&context.caller, request.all_projects)?;
         let is_wanted = |id: &TrunkId| {
             projects.contains(cluster.projects().of_object(id.as_str()))
@@ -86,7 +86,7 @@ impl TrunkHealthService {
         state: &TrunkState,
         failure: Option<&TrunkFailure>,
     ) -> wire::TrunkHealth {
-        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
+        let cluster = self.plane.cluster_catalog();
         let catalog = cluster.containing(id.as_str());
         let name = catalog
             .outbound_trunk(id)

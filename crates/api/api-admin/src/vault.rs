@@ -41,7 +41,7 @@ impl VaultService {
     ) -> Outcome<wire::GetVaultStatusResponse> {
         context.caller.check(Grant::SipRead)?;
         let nodes = self.keys.of_members().await;
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let rotations = catalog.rotations();
         let key = rotations
             .key()
@@ -63,7 +63,7 @@ impl VaultService {
         let vault = self.plane.vault();
         let in_use = vault.ring().in_use().clone();
         let mut counts = wire::SecretCounts::default();
-        for (kind, _, sealed) in self.plane.catalog().secrets() {
+        for (kind, _, sealed) in self.plane.cluster_catalog().secrets() {
             // A gateway cannot tell which voters' key has sealed a secret.
             if Vault::is_sealed_for_voters(sealed) && !self.plane.is_trusted(self.plane.node_id()) {
                 continue;
@@ -113,7 +113,7 @@ impl VaultService {
             key_id: rotation.key.to_string(),
             former_key_id: rotation.former.to_string(),
             revision: receipt.revision.0,
-            resealing: self.plane.catalog().rotations().is_resealing(),
+            resealing: self.plane.cluster_catalog().rotations().is_resealing(),
             warnings,
         };
         Ok(Answer::at(receipt.revision, response))

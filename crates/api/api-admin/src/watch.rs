@@ -62,7 +62,12 @@ impl Watchers {
         context.caller.check(Grant::SipRead)?;
         admit(&self.plane, &context.caller)?;
         let projects = read_scope(&context.caller, request.all_projects)?;
-        let oldest = self.plane.catalog().compaction().cut.first_envelope();
+        let oldest = self
+            .plane
+            .cluster_catalog()
+            .compaction()
+            .cut
+            .first_envelope();
         // An error in the stream would make a browser reconnect for ever.
         if (1..oldest.0).contains(&request.from) {
             return Err(ApiError::from(JournalError::Compacted { oldest }).with("field", "from"));

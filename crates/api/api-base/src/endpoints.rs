@@ -6,7 +6,7 @@
 //! reach hosts that they cannot reach themselves.
 
 use prost::Message as _;
-use tandem_catalog::{Catalog, Command, Object};
+use tandem_catalog::{Command, Object, ProjectCatalog};
 use tandem_control_plane::Vault;
 use tandem_http_client::Networks;
 use tandem_model::{DispatchRuleId, DispatchRuleSpec, Sealed, SocketUrl};
@@ -54,7 +54,7 @@ impl Endpoints {
     pub(crate) fn check_command(
         &self,
         command: &Command,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
     ) -> Result<(), ApiError> {
         if let Command::All(commands) = command {
             return commands
@@ -93,7 +93,7 @@ impl Endpoints {
         &self,
         id: &DispatchRuleId,
         spec: &DispatchRuleSpec,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
     ) -> Result<(), ApiError> {
         let stored = catalog
             .dispatch_rule(id)

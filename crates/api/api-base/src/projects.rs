@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ProjectId, ProjectScope, ProjectState, ReasonCode};
 use tandem_tasks::lock;
@@ -38,8 +38,8 @@ impl<T> PerProject<T> {
     }
 
     /// The catalog that has all projects.
-    pub(crate) fn cluster_catalog(&self) -> Arc<Catalog> {
-        self.root.plane.catalog()
+    pub(crate) fn cluster_catalog(&self) -> Arc<ClusterCatalog> {
+        self.root.plane.cluster_catalog()
     }
 
     /// The services of the caller's project.
@@ -91,7 +91,7 @@ fn state_of(plane: &ControlPlane, project: ProjectId) -> Result<ProjectState, Ap
     if project.is_default() {
         return Ok(ProjectState::Active);
     }
-    let cluster = plane.catalog_of(ProjectId::DEFAULT);
+    let cluster = plane.cluster_catalog();
     Ok(cluster
         .projects()
         .get(project)

@@ -4,7 +4,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ring::digest::{SHA256, digest};
 use serde_json::{Map, Value};
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_model::RoomName;
 
 /// The name of an identity in a room, for the log. It is a hash, because both may have personal data.
@@ -28,7 +28,7 @@ pub fn valid_from(claims: &Map<String, Value>) -> Option<u64> {
 /// Whether a token with these claims has been revoked for this identity in this room.
 #[must_use]
 pub fn is_revoked(
-    catalog: &Catalog,
+    catalog: &ClusterCatalog,
     room: &RoomName,
     identity: &str,
     claims: &Map<String, Value>,

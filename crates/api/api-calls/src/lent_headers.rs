@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use tandem_api_base::context::Context;
 use tandem_call_log::CallRecord;
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_model::ACCOUNTS_TRUNK;
 use tandem_sip_proto::mask_fields;
 use tandem_sip_trace::{Captured, Direction, TraceEvent};
@@ -15,7 +15,7 @@ const SHOWN_FIELDS: &str = "accept allow allow-events call-id contact content-le
     subscription-state supported to via warning";
 
 /// Whether a call may have used a lent trunk, and the requester is not the operator.
-pub(crate) fn are_hidden(record: &CallRecord, cluster: &Catalog, context: &Context) -> bool {
+pub(crate) fn are_hidden(record: &CallRecord, cluster: &ClusterCatalog, context: &Context) -> bool {
     let project = record.id.project();
     // A forwarded request does not tell in which project a person is an admin.
     let is_unverified = context.is_forwarded && context.caller.is_person();

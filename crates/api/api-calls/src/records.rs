@@ -90,9 +90,8 @@ impl Records {
     /// The capture, for a search by Call-ID alone. Messages without a record belong to no project, so in a cluster with
     /// several only the operator reads them.
     pub fn unrecorded(&self, caller: &Caller) -> Option<&Capture> {
-        let catalog = self.plane.catalog();
-        let is_allowed =
-            catalog.project().is_none() && (catalog.projects().is_empty() || caller.is_operator());
+        let is_allowed = self.plane.project().is_default()
+            && (self.plane.customers().is_empty() || caller.is_operator());
         is_allowed.then_some(&self.capture)
     }
 

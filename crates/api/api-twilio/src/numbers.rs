@@ -13,7 +13,7 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_catalog::{Catalog, Command};
+use tandem_catalog::{Command, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRule, PhoneNumber, attribute};
 use tandem_wire::livekit as wire;
@@ -243,7 +243,7 @@ impl Number<'_> {
 }
 
 /// Each number once, in the order of their digits.
-fn numbers(catalog: &Catalog) -> impl Iterator<Item = Number<'_>> {
+fn numbers(catalog: &ProjectCatalog) -> impl Iterator<Item = Number<'_>> {
     let of_rules = catalog.dispatch_rules().flat_map(|rule| {
         let numbers = rule.spec.scope.numbers.iter();
         numbers.map(move |number| (number, Some(&**rule)))
@@ -258,7 +258,7 @@ fn numbers(catalog: &Catalog) -> impl Iterator<Item = Number<'_>> {
         .filter(|one| one.number.check().is_ok() && !one.number.as_str().contains('*'))
 }
 
-fn find<'a>(catalog: &'a Catalog, sid: &str) -> Result<Number<'a>, ApiError> {
+fn find<'a>(catalog: &'a ProjectCatalog, sid: &str) -> Result<Number<'a>, ApiError> {
     let found = numbers(catalog).find(|one| one.sid() == sid);
     found.ok_or_else(|| {
         ApiError::new(

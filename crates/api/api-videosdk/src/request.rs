@@ -6,7 +6,7 @@ use std::sync::Arc;
 use tandem_api_base::context::Context;
 use tandem_api_base::methods::Invocation;
 use tandem_api_base::{Answer, ApiError};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_control_plane::ControlPlane;
 
 use crate::page::Query;
@@ -34,7 +34,7 @@ impl<'a> RestRequest<'a> {
     /// The catalog against which a write is checked before it becomes a command.
     ///
     /// A repeated write gets the catalog from before its first attempt, which may have taken the name or deleted the object.
-    pub(super) async fn base(&self, plane: &ControlPlane) -> Result<Arc<Catalog>, ApiError> {
+    pub(super) async fn base(&self, plane: &ControlPlane) -> Result<Arc<ProjectCatalog>, ApiError> {
         let event_id = self.context.event_id.as_ref();
         Ok(plane.catalog_before(event_id).await?)
     }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{
     ACCOUNTS_TRUNK, DispatchRule, InboundTrunk, NumberBlock, PhoneNumber, StemForm, TrunkId,
 };
@@ -27,7 +27,7 @@ type RulesByNumber<'a> = HashMap<String, Vec<&'a DispatchRule>>;
 
 /// The numbers of one catalog. Making it takes time in proportion to the catalog.
 pub struct NumberDirectory<'a> {
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     matcher: &'a Matcher,
     /// Each number and block that the project names, with the trunks that list it in that form.
     numbers: BTreeMap<String, Vec<&'a InboundTrunk>>,

@@ -1,6 +1,6 @@
 //! Recognises the emergency calls of accounts.
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{Account, CountryCode, PhoneNumber};
 
 use crate::route_sets::first_trunk;
@@ -11,7 +11,11 @@ const MAX_DIALLED_DIGITS: usize = 9;
 /// The emergency number that a phone of the account has dialled, written as the carrier expects it. `None` if `dialled`
 /// is another number, or if the account has no outbound trunk.
 #[must_use]
-pub fn number<'a>(catalog: &Catalog, account: &'a Account, dialled: &str) -> Option<&'a str> {
+pub fn number<'a>(
+    catalog: &ProjectCatalog,
+    account: &'a Account,
+    dialled: &str,
+) -> Option<&'a str> {
     let options = account.spec.options();
     let digits = dialled.bytes().filter(u8::is_ascii_digit).count();
     if options.outbound_trunk.is_none() || digits > MAX_DIALLED_DIGITS {
@@ -25,13 +29,13 @@ pub fn number<'a>(catalog: &Catalog, account: &'a Account, dialled: &str) -> Opt
 
 /// The emergency number to call when a phone of the account dials a service URN such as `urn:service:sos`.
 #[must_use]
-pub fn general_number<'a>(catalog: &Catalog, account: &'a Account) -> &'a str {
+pub fn general_number<'a>(catalog: &ProjectCatalog, account: &'a Account) -> &'a str {
     let numbers = &account.spec.options().emergency_numbers;
     numbers.general(&homes(catalog, account))
 }
 
 /// Whether a rule names these digits, as the extension of a room or a group.
-fn has_rule(catalog: &Catalog, dialled: &str) -> bool {
+fn has_rule(catalog: &ProjectCatalog, dialled: &str) -> bool {
     let number = PhoneNumber::new(dialled);
     !dialled.starts_with('+') && catalog.rules_of_number(&number).next().is_some()
 }
@@ -42,7 +46,7 @@ fn has_rule(catalog: &Catalog, dialled: &str) -> bool {
 /// Of a route set only the first trunk counts. The others may serve calls abroad, where ordinary extensions such as 101 are
 /// emergency numbers.
 #[must_use]
-pub fn homes(catalog: &Catalog, account: &Account) -> Vec<CountryCode> {
+pub fn homes(catalog: &ProjectCatalog, account: &Account) -> Vec<CountryCode> {
     // An extension that begins with the digits of a calling code names no country.
     let public = account
         .spec

@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_model::{OutboundTrunk, Revision, TrunkId};
 
 /// The fewest lines of a group: a line, and its reserve.
@@ -30,7 +30,7 @@ pub struct LineGroups {
 impl LineGroups {
     /// Takes time in proportion to the targets of all route sets.
     #[must_use]
-    pub fn of(catalog: &Catalog) -> Self {
+    pub fn of(catalog: &ClusterCatalog) -> Self {
         let mut leaders = BTreeMap::new();
         let mut source_ips = BTreeMap::new();
         for lines in catalog.of_each_project().flat_map(related_lines) {
@@ -72,7 +72,7 @@ impl LineGroups {
 }
 
 /// The lines, in lists that share no route with each other. Each list is sorted by id.
-fn related_lines(catalog: &Catalog) -> impl Iterator<Item = Vec<&OutboundTrunk>> {
+fn related_lines(catalog: &ProjectCatalog) -> impl Iterator<Item = Vec<&OutboundTrunk>> {
     let line = |id| catalog.outbound_trunk(id).filter(|one| one.spec.is_line());
     let may_have_lines = |id: &&TrunkId| {
         catalog

@@ -16,7 +16,7 @@ mod reading;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Event};
+use tandem_catalog::{Event, ProjectCatalog};
 use tandem_model::{
     CallScope, Combinations, DispatchRule, InboundTrunk, InboundTrunkSpec, Revision, TrunkId,
 };
@@ -61,7 +61,7 @@ pub struct Matcher {
     listed: ListedNetworks,
     rules: Rules,
     /// For the accounts, the countries of their trunks, and the reserved numbers.
-    catalog: Catalog,
+    catalog: ProjectCatalog,
     calls_without_trunk: CallsWithoutTrunk,
 }
 
@@ -88,7 +88,7 @@ impl Matcher {
             stem_forms: StemForms::default(),
             listed: ListedNetworks::default(),
             rules: Rules::default(),
-            catalog: Catalog::default(),
+            catalog: ProjectCatalog::default(),
             calls_without_trunk: CallsWithoutTrunk::default(),
         }
     }
@@ -108,7 +108,7 @@ impl Matcher {
 
     /// Indexes a whole catalog.
     #[must_use]
-    pub fn from_catalog(catalog: &Catalog) -> Self {
+    pub fn from_catalog(catalog: &ProjectCatalog) -> Self {
         let mut matcher = Self::new();
         // Rules first: then each trunk's entries are made only once.
         for rule in catalog.dispatch_rules() {
@@ -124,7 +124,7 @@ impl Matcher {
 
     /// Updates the index with the events of one revision of the catalog, and adopts that revision.
     /// [`Self::share_catalog`] must follow. Events of the vault are ignored here, because their effect can only be
-    /// read from the catalog: for those, pass the result of [`Catalog::inbound_changes_to`] instead.
+    /// read from the catalog: for those, pass the result of [`ProjectCatalog::inbound_changes_to`] instead.
     pub fn apply(&mut self, revision: Revision, events: &[Event]) {
         for event in events {
             match event {
@@ -165,7 +165,7 @@ impl Matcher {
         self.revision = revision;
     }
 
-    pub(crate) fn catalog(&self) -> &Catalog {
+    pub(crate) fn catalog(&self) -> &ProjectCatalog {
         &self.catalog
     }
 

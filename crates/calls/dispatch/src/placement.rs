@@ -12,7 +12,7 @@ use std::fmt;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::IpAddr;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{CountryCode, Destination, ReasonCode, Region, Residency, RoutePolicy};
 
 /// The step for comparing loads, in thousandths: loads in the same step count as equal. Heartbeats are up to a second
@@ -172,7 +172,7 @@ pub struct Placed {
 /// [`Unplaced`] in the outcome if no allowed region has a gateway for the call.
 #[must_use]
 pub fn place(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     request: &PlacementRequest<'_>,
     gateways: &[GatewayView],
     here: &DecidingNode,
@@ -267,7 +267,7 @@ fn choose(
 /// away or a better region comes back.
 #[must_use]
 pub fn registrar_of(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     country: Option<CountryCode>,
     trunk: &str,
     gateways: &[GatewayView],
@@ -288,7 +288,11 @@ pub fn registrar_of(
 
 /// Whether calls to a country may leave from a gateway, regardless of its state.
 #[must_use]
-pub fn may_serve(catalog: &Catalog, country: Option<CountryCode>, gateway: &GatewayView) -> bool {
+pub fn may_serve(
+    catalog: &ProjectCatalog,
+    country: Option<CountryCode>,
+    gateway: &GatewayView,
+) -> bool {
     let parts = plan(catalog, country, None, &DecidingNode::ANY);
     judge(gateway, country) != Outcome::OtherCountries
         && parts.iter().any(|(within, _)| within.has(gateway))
@@ -351,7 +355,7 @@ impl RegionFilter {
 
 /// The regions to try for a country, in order and without duplicates.
 fn plan(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     country: Option<CountryCode>,
     preferred: Option<&Region>,
     here: &DecidingNode,

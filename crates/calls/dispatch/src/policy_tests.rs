@@ -1,7 +1,7 @@
 //! Runs policy tests, and refuses changes of the catalog that break the required ones. A *policy test* is a made-up
 //! inbound call, stored with the routing that it must get.
 
-use tandem_catalog::{Catalog, Event, Refusal};
+use tandem_catalog::{Event, ProjectCatalog, Refusal};
 use tandem_model::{Expectation, PolicyTest, matches_pattern};
 
 use crate::explain::label;
@@ -93,7 +93,11 @@ pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
 ///
 /// # Errors
 /// [`Refusal::PolicyTests`] with the first failed tests.
-pub fn check_change(recent: &Routing, catalog: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+pub fn check_change(
+    recent: &Routing,
+    catalog: &ProjectCatalog,
+    events: &[Event],
+) -> Result<(), Refusal> {
     let sets_tests = |event| matches!(event, &Event::PolicyTestsSet(_));
     let has_tests = !catalog.policy_tests().is_empty() || events.iter().any(sets_tests);
     // An audit entry, a revocation or a compaction must be recorded even while a test fails.

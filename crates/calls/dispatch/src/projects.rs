@@ -9,7 +9,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use imbl::OrdMap;
-use tandem_catalog::{Catalog, ObjectId};
+use tandem_catalog::{ClusterCatalog, ObjectId, ProjectCatalog};
 use tandem_model::{InboundTrunk, PoolOwner, ProjectId};
 
 use self::search::{Choice, ProjectSearch};
@@ -30,7 +30,7 @@ pub struct Recipient {
 /// The routing of all projects at one revision. Cloning it is cheap.
 #[derive(Clone)]
 pub struct ClusterRouting {
-    /// Of the default project, with the root catalog.
+    catalog: Arc<ClusterCatalog>,
     default: Routing,
     matchers: OrdMap<ProjectId, Arc<Matcher>>,
     /// Of the trunks in `matchers`, except lent ones.
@@ -46,6 +46,7 @@ impl ClusterRouting {
     #[must_use]
     pub fn new(matcher: Arc<Matcher>) -> Self {
         Self {
+            catalog: Arc::default(),
             default: Routing::new(Arc::default(), matcher),
             matchers: OrdMap::new(),
             formats: Formats::default(),
@@ -54,27 +55,30 @@ impl ClusterRouting {
         }
     }
 
-    /// The routing at another revision, for whose default project `root` is already indexed.
+    /// The routing at another revision. `matcher` is that of the default project, and has indexed that revision already.
     #[must_use]
-    pub fn updated(&self, default: Routing) -> Self {
+    pub fn updated(&self, catalog: Arc<ClusterCatalog>, matcher: Arc<Matcher>) -> Self {
         let mut next = Self {
-            default,
+            default: Routing::new(Arc::clone(catalog.default_project()), matcher),
+            catalog,
             ..self.clone()
         };
-        let before = self.default.catalog();
-        let changed = Vec::from_iter(
-            before
-                .projects()
-                .changed_in(next.default.catalog().projects()),
-        );
+        let changed = Vec::from_iter(self.catalog.projects().changed_in(next.catalog.projects()));
         for project in changed {
-            let after = next.default.catalog().of_project(project);
-            next.index(&before.of_project(project), &after);
+            let after = next.catalog.view_or_closed(project);
+            next.index(&self.catalog.view_or_closed(project), &after);
         }
         next
     }
 
-    fn index(&mut self, before: &Catalog, after: &Catalog) {
+    /// The routing if the default project had another one, such as that of a draft. This also changes the lent trunks.
+    #[must_use]
+    pub fn with_default_project(&self, routing: &Routing) -> Self {
+        let catalog = self.catalog.with_default_project(routing.shared_catalog());
+        self.updated(Arc::new(catalog), routing.shared_matcher())
+    }
+
+    fn index(&mut self, before: &ProjectCatalog, after: &ProjectCatalog) {
         let changes = before.inbound_changes_to(after);
         let matcher = Arc::make_mut(self.matchers.entry(after.project_id()).or_default());
         matcher.apply(after.revision(), &changes);
@@ -112,18 +116,15 @@ impl ClusterRouting {
 
     /// The catalog with all projects.
     #[must_use]
-    pub fn catalog(&self) -> &Catalog {
-        self.default.catalog()
+    pub fn catalog(&self) -> &ClusterCatalog {
+        &self.catalog
     }
 
-    /// The catalog and the matcher of one project.
+    /// The catalog and the matcher of one project; empty ones if the project is unknown.
     #[must_use]
     pub fn of_project(&self, project: ProjectId) -> Routing {
-        if project.is_default() {
-            return self.default.clone();
-        }
         Routing::new(
-            Arc::new(self.catalog().of_project(project)),
+            self.catalog.view_or_closed(project),
             self.matcher_of(project),
         )
     }

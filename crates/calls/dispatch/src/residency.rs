@@ -1,13 +1,13 @@
 //! Finds the *residency* of a call: the regions that its signalling, audio, room and records never leave.
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{Account, CountryCode, Destination, DispatchRule, InboundTrunk, Residency};
 
 use crate::{BuiltInRule, Decision, Verdict, route_sets};
 
 /// The regions of an outbound call: those of its country's route, if that has the policy `never_leave`.
 #[must_use]
-pub fn of_outbound(catalog: &Catalog, country: Option<CountryCode>) -> Residency {
+pub fn of_outbound(catalog: &ProjectCatalog, country: Option<CountryCode>) -> Residency {
     let route = country.and_then(|country| catalog.country_route(Destination::Country(country)));
     route.map_or(Residency::ANYWHERE, |route| route.spec.residency())
 }
@@ -26,7 +26,7 @@ pub fn of_inbound(trunk: Option<&InboundTrunk>, rule: Option<&DispatchRule>) -> 
 pub fn of_decision(
     decision: &Decision,
     account: Option<&Account>,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Option<Residency> {
     let rule = match &decision.verdict {
         Verdict::Enter(rule) | Verdict::AskPin(rule) => Some(&**rule),
@@ -45,7 +45,7 @@ pub fn of_decision(
 
 /// The regions of a phone's call to an outside number. They are those of the outbound call that continues it, because
 /// both calls carry the same numbers and audio.
-fn of_dial_out(account: &Account, catalog: &Catalog) -> Residency {
+fn of_dial_out(account: &Account, catalog: &ProjectCatalog) -> Residency {
     let id = account.spec.options().outbound_trunk.as_ref();
     let trunk = id.and_then(|id| route_sets::first_trunk(catalog, id));
     of_outbound(

@@ -10,7 +10,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{
     DialledNumber, OutboundTrunk, PhoneNumber, PrefixRoute, RouteSet, RouteTarget, TrunkId,
     international_prefix,
@@ -30,7 +30,10 @@ const GOLDEN_STEP: u64 = 0x9e37_79b9_7f4a_7c15;
 /// The trunk with this id, or the first trunk of the set with this id, preferably of its default route. It stands for the
 /// set wherever the called number is not known yet, as for the country of national numbers.
 #[must_use]
-pub fn first_trunk<'a>(catalog: &'a Catalog, id: &TrunkId) -> Option<&'a Arc<OutboundTrunk>> {
+pub fn first_trunk<'a>(
+    catalog: &'a ProjectCatalog,
+    id: &TrunkId,
+) -> Option<&'a Arc<OutboundTrunk>> {
     let mut id = id;
     for _ in 0..RouteSet::MAX_DEPTH {
         let Some(set) = catalog.route_set(id) else {
@@ -49,7 +52,11 @@ pub fn first_trunk<'a>(catalog: &'a Catalog, id: &TrunkId) -> Option<&'a Arc<Out
 /// The number that a call over this set dials. A national number is read once, by [`first_trunk`], because the trunks of
 /// other countries would take it for another subscriber's.
 #[must_use]
-pub fn called_number(catalog: &Catalog, set: &RouteSet, dialled: &PhoneNumber) -> PhoneNumber {
+pub fn called_number(
+    catalog: &ProjectCatalog,
+    set: &RouteSet,
+    dialled: &PhoneNumber,
+) -> PhoneNumber {
     let Some(trunk) = first_trunk(catalog, &set.id) else {
         return dialled.clone();
     };
@@ -79,7 +86,7 @@ pub fn route_of<'a>(set: &'a RouteSet, number: &str) -> Option<&'a PrefixRoute> 
 /// `turn` counts the calls of the route: consecutive values share the calls by weight.
 #[must_use]
 pub fn trunks_of<'a>(
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     set: &'a RouteSet,
     number: &PhoneNumber,
     turn: u64,
@@ -97,7 +104,10 @@ pub fn trunks_of<'a>(
 
 /// The trunks of all routes of a set, each once: those of the default route first, and within a route by priority.
 #[must_use]
-pub fn all_trunks<'a>(catalog: &'a Catalog, set: &'a RouteSet) -> Vec<&'a Arc<OutboundTrunk>> {
+pub fn all_trunks<'a>(
+    catalog: &'a ProjectCatalog,
+    set: &'a RouteSet,
+) -> Vec<&'a Arc<OutboundTrunk>> {
     let mut order = Order {
         catalog,
         number: None,
@@ -119,7 +129,7 @@ pub fn matched_form(number: &PhoneNumber) -> String {
 }
 
 struct Order<'a, 'n> {
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     /// `None` takes all routes.
     number: Option<&'n str>,
     /// The sets that were entered. A set that is named twice adds nothing the second time.

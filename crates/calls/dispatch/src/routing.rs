@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{DispatchRule, IdSuffix, InboundTrunk, ReasonCode};
 
 use crate::{
@@ -10,7 +10,7 @@ use crate::{
 /// A catalog with its matcher, for calls that are not live: dry runs, replays and policy tests. Clones share both.
 #[derive(Clone)]
 pub struct Routing {
-    catalog: Arc<Catalog>,
+    catalog: Arc<ProjectCatalog>,
     matcher: Arc<Matcher>,
 }
 
@@ -28,13 +28,13 @@ pub struct Routed {
 impl Routing {
     /// Pairs a catalog with the matcher that indexes it.
     #[must_use]
-    pub fn new(catalog: Arc<Catalog>, matcher: Arc<Matcher>) -> Self {
+    pub fn new(catalog: Arc<ProjectCatalog>, matcher: Arc<Matcher>) -> Self {
         Self { catalog, matcher }
     }
 
     /// The trunks and rules.
     #[must_use]
-    pub fn catalog(&self) -> &Catalog {
+    pub fn catalog(&self) -> &ProjectCatalog {
         &self.catalog
     }
 
@@ -42,6 +42,10 @@ impl Routing {
     #[must_use]
     pub fn matcher(&self) -> &Matcher {
         &self.matcher
+    }
+
+    pub(crate) fn shared_catalog(&self) -> Arc<ProjectCatalog> {
+        Arc::clone(&self.catalog)
     }
 
     pub(crate) fn shared_matcher(&self) -> Arc<Matcher> {
@@ -57,7 +61,7 @@ impl Routing {
     /// The routing of this node with another catalog, such as a draft or a past revision. Only the differences are
     /// indexed.
     #[must_use]
-    pub fn with_catalog(&self, catalog: impl Into<Arc<Catalog>>) -> Self {
+    pub fn with_catalog(&self, catalog: impl Into<Arc<ProjectCatalog>>) -> Self {
         let catalog = catalog.into();
         let mut matcher = Matcher::clone(&self.matcher);
         matcher.apply(

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_call_log::{CallEvent, TransferStep};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::placement::may_serve;
 use tandem_failover_io::Replication;
@@ -157,7 +157,7 @@ impl Services {
     /// The trunk for a call that a peer or a rule requests. `None` if there is none, or if it cannot be called from here.
     pub(crate) fn trunk_for(
         &self,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         id: &TrunkId,
         number: &PhoneNumber,
     ) -> Option<NamedTrunk> {
@@ -170,7 +170,7 @@ impl Services {
 
     /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another
     /// one.
-    pub(crate) fn may_call(&self, catalog: &Catalog, trunk: &OutboundTrunk) -> bool {
+    pub(crate) fn may_call(&self, catalog: &ProjectCatalog, trunk: &OutboundTrunk) -> bool {
         let gateways = self.nodes.gateways();
         let own = self.plane.node_id();
         let here = gateways.iter().find(|gateway| gateway.node == own);

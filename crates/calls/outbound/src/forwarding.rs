@@ -5,7 +5,7 @@
 
 use std::collections::{HashMap, HashSet};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{account_attributes, emergency};
 use tandem_model::{
     Account, AccountId, CallId, Forwarded, ForwardingReason, PhoneNumber, normalize,
@@ -43,7 +43,7 @@ impl Forwardings {
         &mut self,
         branch: &CallId,
         target: &str,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         router: &TrunkRouter,
     ) -> Option<OutboundRequest> {
         let original = self.placed.remove(branch)?;
@@ -80,7 +80,7 @@ impl Forwardings {
 pub fn forwarded(
     original: &OutboundRequest,
     target: &str,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     router: &TrunkRouter,
 ) -> Option<OutboundRequest> {
     let accounts = catalog.accounts();
@@ -141,7 +141,7 @@ fn to_number(
     mut request: OutboundRequest,
     forwarder: &Account,
     target: &str,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     router: &TrunkRouter,
 ) -> Option<OutboundRequest> {
     let options = forwarder.spec.options();

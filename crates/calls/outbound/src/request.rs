@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::account_attributes;
 use tandem_model::{
     Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
@@ -323,7 +323,7 @@ impl OutboundRequest {
 
     /// The country of the trunk's national numbers. The request cannot change that of a stored trunk.
     #[must_use]
-    pub fn home_country(&self, catalog: &Catalog) -> Option<CountryCode> {
+    pub fn home_country(&self, catalog: &ProjectCatalog) -> Option<CountryCode> {
         let id = self.dial.trunk_id.as_ref();
         let stored = id.and_then(|id| catalog.outbound_trunk(id));
         let trunk = stored.map_or(&self.dial.trunk, |stored| &stored.spec);

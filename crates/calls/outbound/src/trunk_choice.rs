@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use futures::future::select_ok;
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, GatewayView, may_serve};
 use tandem_dispatch::residency;
@@ -134,7 +134,7 @@ impl TrunkChooser {
 
     /// A ready gateway that has the source address of a stored trunk; `None` if the trunk names no address.
     pub(crate) fn gateway_with_source_ip(&self, id: &TrunkId) -> Option<NodeId> {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().cluster_catalog();
         let trunk = catalog.containing(id.as_str()).outbound_trunk(id)?;
         let ip = trunk.spec.source_ip()?;
         self.nodes
@@ -210,7 +210,7 @@ impl TrunkChooser {
         request: &OutboundRequest,
         trunk: &OutboundTrunk,
         stage: ChoiceStage,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         gateways: &[GatewayView],
     ) -> Option<Prospect> {
         let own = request.dial.route.as_ref()?.overrides.destination_country;

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 use tandem_call_log::trunks::{TargetHealth, TrunkStates};
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_dispatch::{AttemptOutcome, CircuitBreaker};
 use tandem_model::{OutboundTrunk, ReasonCode, TrunkId};
 use tandem_tasks::lock;
@@ -107,7 +107,7 @@ impl TrunkHealth {
     }
 
     /// Takes in the results of OPTIONS requests, and returns the trunks that need them. Call it at least once a second.
-    pub fn follow_probes(&self, catalog: &Catalog) -> Vec<TrunkId> {
+    pub fn follow_probes(&self, catalog: &ClusterCatalog) -> Vec<TrunkId> {
         let mut all = lock(&self.failed);
         // A change of the trunk may be the remedy.
         all.retain(|id, failed| {

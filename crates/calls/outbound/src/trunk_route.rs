@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::route_sets::{all_trunks, called_number, matched_form, route_of, trunks_of};
 use tandem_model::{
     CountryCode, FailoverPolicy, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk,
@@ -68,7 +68,7 @@ impl TrunkRouter {
     #[must_use]
     pub fn resolve(
         &self,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         id: &TrunkId,
         dialled: &PhoneNumber,
     ) -> Option<NamedTrunk> {
@@ -89,7 +89,7 @@ impl TrunkRouter {
 
     fn resolve_set(
         &self,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         set: &RouteSet,
         dialled: &PhoneNumber,
     ) -> Option<NamedTrunk> {
@@ -103,7 +103,7 @@ impl TrunkRouter {
     #[must_use]
     pub fn resolve_emergency(
         &self,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         id: &TrunkId,
         number: &PhoneNumber,
         home: Option<CountryCode>,

@@ -169,7 +169,7 @@ impl Usage {
 
     /// Reads the limits of owners from the present catalog; `None` for an owner that it does not have.
     pub(crate) fn limits_reader(&self) -> impl Fn(&QuotaOwner) -> Option<Limits> + use<> {
-        let cluster = self.nodes.plane().catalog();
+        let cluster = self.nodes.plane().cluster_catalog();
         move |owner| match owner {
             QuotaOwner::Project(id) => {
                 let limits = &cluster.projects().get(*id)?.spec.limits;

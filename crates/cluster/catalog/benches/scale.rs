@@ -7,7 +7,7 @@
 use std::hint::black_box;
 use std::time::{Duration, Instant};
 
-use tandem_catalog::{Actor, Catalog, Command, Envelope, Event, Facts, decide};
+use tandem_catalog::{Actor, ClusterCatalog, Command, Envelope, Event, Facts, decide};
 use tandem_model::{
     DispatchRuleSpec, EventId, InboundTrunkSpec, MediaEncryption, PhoneNumber, RoomName,
     RoomOptions, RuleKind, RuleScope, Timestamp, TrunkId,
@@ -25,12 +25,13 @@ fn main() {
 
     let started = Instant::now();
     let before = resident_bytes();
-    let mut catalog = Catalog::default();
+    let mut catalog = ClusterCatalog::default();
     for number in 0..trunks {
         record(&mut catalog, &create_trunk(number), number);
     }
     let with_trunks = resident_bytes();
     let ids: Vec<TrunkId> = catalog
+        .default_project()
         .inbound_trunks()
         .map(|trunk| trunk.id.clone())
         .collect();
@@ -51,7 +52,7 @@ fn main() {
 }
 
 /// Measures creates and deletes while an older catalog is held, as readers hold one.
-fn measure_changes(catalog: &Catalog, ids: &[TrunkId], rules: u64) {
+fn measure_changes(catalog: &ClusterCatalog, ids: &[TrunkId], rules: u64) {
     let mut catalog = catalog.clone();
     let mut deciding = vec![];
     let mut creating = vec![];
@@ -68,6 +69,7 @@ fn measure_changes(catalog: &Catalog, ids: &[TrunkId], rules: u64) {
         black_box(held);
 
         let oldest = catalog
+            .default_project()
             .dispatch_rules()
             .next()
             .expect("there are rules")
@@ -85,20 +87,22 @@ fn measure_changes(catalog: &Catalog, ids: &[TrunkId], rules: u64) {
     report("fold a delete", deleting);
 }
 
-fn measure_restore(catalog: &Catalog) {
+fn measure_restore(catalog: &ClusterCatalog) {
     let trunks = catalog
+        .default_project()
         .inbound_trunks()
         .cloned()
         .map(Event::InboundTrunkCreated);
     let rules = catalog
+        .default_project()
         .dispatch_rules()
         .cloned()
         .map(Event::DispatchRuleCreated);
     let started = Instant::now();
-    let restored = Catalog::restored(catalog.revision(), trunks.chain(rules));
+    let restored = ClusterCatalog::restored(catalog.revision(), trunks.chain(rules));
     println!(
         "restored {} objects in {:?}",
-        restored.object_count(),
+        restored.default_project().object_count(),
         started.elapsed()
     );
 }
@@ -114,12 +118,12 @@ fn report(label: &str, mut times: Vec<Duration>) {
     );
 }
 
-fn record(catalog: &mut Catalog, command: &Command, seed: u64) {
+fn record(catalog: &mut ClusterCatalog, command: &Command, seed: u64) {
     let envelope = decided(catalog, command, seed);
     catalog.apply(&envelope);
 }
 
-fn decided(catalog: &Catalog, command: &Command, seed: u64) -> Envelope {
+fn decided(catalog: &ClusterCatalog, command: &Command, seed: u64) -> Envelope {
     let facts = Facts {
         event_id: EventId::from_random(u128::from(seed)),
         random: u128::from(seed).wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835),

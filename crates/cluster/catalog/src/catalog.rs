@@ -1,4 +1,4 @@
-//! The catalog: all settings of the cluster, as the sum of the recorded events.
+//! The catalogs: the settings of one project, and those of the whole cluster, as the sum of the recorded events.
 //!
 //! An *envelope* has the events of one change, and applying it advances the *revision* by one. To *fold* an event is to
 //! apply it to the maps and to their indexes.
@@ -7,6 +7,7 @@
 //! of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule matches. Two trunks, or two rules,
 //! conflict if they share a claim.
 
+pub(crate) mod cluster;
 mod lending;
 mod limits;
 pub(crate) mod projects;
@@ -19,45 +20,37 @@ use std::sync::Arc;
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
 use tandem_model::{
-    CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
-    PhoneNumber, PolicyTest, Project, ProjectId, Revision, RouteSet, Timestamp, TrunkId, Webhook,
-    WebhookId, WebhookKey, international_prefix,
+    ApiKeyId, CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
+    PhoneNumber, PolicyTest, Project, ProjectId, ProjectSpec, ProjectState, Residency, Revision,
+    RouteSet, Timestamp, TrunkId, Webhook, WebhookId, WebhookKey, international_prefix,
 };
 
-use self::projects::Projects;
 use crate::claims::{Claim, ClaimIndex, Scope};
-use crate::delta_chains::DeltaChains;
-use crate::joining::Joining;
 use crate::lent::LentCarriers;
-use crate::log_usage::LogUsage;
-use crate::number_owners::NumberOwners;
+use crate::number_owners::{NumberOwners, Pattern};
 use crate::numbers::{NumberIndex, contains_number};
-use crate::trust::TrustState;
-use crate::vault::Rotations;
-use crate::{
-    Accounts, ApiKeys, Change, Compaction, Cut, Envelope, Event, Object, ObjectId, ProjectEvent,
-    TokenRevocations,
-};
+use crate::object::stamps;
+use crate::{Accounts, Change, Event, Object, ObjectId};
 
-/// All trunks, route sets, rules, country routes, webhooks and accounts of one project at one revision. Cloning it is cheap: the maps share structure.
+/// The trunks, route sets, rules, country routes, webhooks and accounts of one project at one revision, and the carriers
+/// that are lent to it. Cloning it is cheap: the maps share structure.
+///
+/// No other project can be reached from it. So code that takes one needs no filter, and an id of another project is one
+/// that does not exist.
 #[derive(Clone, Default, Debug)]
-pub struct Catalog {
+pub struct ProjectCatalog {
+    /// `None` for the default project.
+    project: Option<Arc<Project>>,
     revision: Revision,
     revisions_since_change: u64,
-    compaction: Compaction,
     inbound_trunks: OrdMap<TrunkId, Arc<InboundTrunk>>,
     outbound_trunks: OrdMap<TrunkId, Arc<OutboundTrunk>>,
     route_sets: OrdMap<TrunkId, Arc<RouteSet>>,
     dispatch_rules: OrdMap<DispatchRuleId, Arc<DispatchRule>>,
     country_routes: OrdMap<Destination, Arc<CountryRoute>>,
     webhooks: OrdMap<WebhookId, Arc<Webhook>>,
-    joining: Joining,
-    trust: TrustState,
     accounts: Accounts,
-    api_keys: ApiKeys,
-    token_revocations: TokenRevocations,
     webhook_key: Option<Arc<WebhookKey>>,
-    rotations: Rotations,
     policy_tests: Arc<[PolicyTest]>,
     trunk_claims: ClaimIndex<TrunkId>,
     rule_claims: ClaimIndex<DispatchRuleId>,
@@ -65,10 +58,6 @@ pub struct Catalog {
     outbound_numbers: NumberIndex<TrunkId>,
     registered_users: NumberIndex<TrunkId>,
     rule_numbers: NumberIndex<DispatchRuleId>,
-    /// `None` in the root catalog.
-    project: Option<Arc<Project>>,
-    /// Empty unless this is the root catalog.
-    projects: Projects,
     /// The operator's trunks and route sets that the project may use. They are not among its objects.
     lent: Arc<LentCarriers>,
     /// Replaces `lent` in [`Self::redacted`], which every request of the project needs.
@@ -77,48 +66,71 @@ pub struct Catalog {
     reserved: NumberOwners,
     /// The rule work of all objects. It is not counted for the default project, which has no limit.
     rule_work: u64,
-    /// Empty unless this is the root catalog.
-    log_usage: LogUsage,
-    /// Empty unless this is the root catalog.
-    delta_chains: DeltaChains,
-    /// Zero unless this is the root catalog.
-    index_updates: u64,
 }
 
-impl Catalog {
+impl ProjectCatalog {
+    fn closed(id: ProjectId) -> Self {
+        let project = Project {
+            id,
+            stamps: stamps(None, Timestamp::default()),
+            first_key: ApiKeyId::from_random(0),
+            spec: ProjectSpec {
+                state: ProjectState::Closed,
+                ..ProjectSpec::default()
+            },
+        };
+        Self {
+            project: Some(Arc::new(project)),
+            ..Self::default()
+        }
+    }
+
+    /// The project that has this catalog; `None` for the default project.
+    #[must_use]
+    pub fn project(&self) -> Option<&Arc<Project>> {
+        self.project.as_ref()
+    }
+
+    /// The id of the project that has this catalog.
+    #[must_use]
+    pub fn project_id(&self) -> ProjectId {
+        self.project().map(|project| project.id).unwrap_or_default()
+    }
+
+    /// Whether this API key was created with the catalog's project. It may manage the keys of agents and viewers.
+    #[must_use]
+    pub fn is_first_key(&self, key: &str) -> bool {
+        self.project()
+            .is_some_and(|project| project.first_key.as_str() == key)
+    }
+
+    /// The regions that the calls of this catalog's project never leave.
+    #[must_use]
+    pub fn residency(&self) -> Residency {
+        self.project()
+            .map(|project| project.spec.residency.clone())
+            .unwrap_or_default()
+    }
+
+    /// Whether the operator has reserved this number, prefix or range for the catalog's project.
+    #[must_use]
+    pub fn has_reserved(&self, entry: &PhoneNumber) -> bool {
+        Pattern::of(entry)
+            .iter()
+            .all(|pattern| self.reserved.owner(pattern).is_some())
+    }
+
     /// The revision of these objects.
     #[must_use]
     pub fn revision(&self) -> Revision {
         self.revision
     }
 
-    /// How many of the latest revisions change no setting; see [`Envelope::is_bookkeeping`].
+    /// How many of the latest revisions change no setting of the project: those of other projects, and
+    /// [bookkeeping](crate::Envelope::is_bookkeeping).
     #[must_use]
     pub fn revisions_since_change(&self) -> u64 {
         self.revisions_since_change
-    }
-
-    /// The sum of all compactions of the history; the default before the first.
-    #[must_use]
-    pub fn compaction(&self) -> &Compaction {
-        &self.compaction
-    }
-
-    /// The last cut of the history; `None` before the first.
-    #[must_use]
-    pub fn cut(&self) -> Option<Cut> {
-        Some(self.compaction.cut).filter(|cut| *cut != Cut::default())
-    }
-
-    /// Clears the names and settings of the projects, API keys and join tokens that had ended by this time. Their ids stay,
-    /// because call records and nodes refer to them.
-    ///
-    /// A compaction does this with its [`Compaction::revision_time`]. The journal must do the same to the catalog with which
-    /// it then begins.
-    pub fn forget_ended(&mut self, until: Timestamp) {
-        self.projects.forget_closed(until);
-        self.api_keys.forget_revoked(until);
-        self.joining.forget_spent_tokens(until);
     }
 
     /// The inbound trunk of this id, which may be a lent one.
@@ -279,71 +291,10 @@ impl Catalog {
         self.webhook_key.as_ref()
     }
 
-    /// The join tokens, and the nodes that have joined with them.
-    #[must_use]
-    pub fn joining(&self) -> &Joining {
-        &self.joining
-    }
-
-    /// The vault keys that have been in use.
-    #[must_use]
-    pub fn rotations(&self) -> &Rotations {
-        &self.rotations
-    }
-
-    /// An empty catalog with the vault keys of this one.
-    #[must_use]
-    pub fn only_rotations(&self) -> Self {
-        Self {
-            rotations: self.rotations.clone(),
-            ..Self::default()
-        }
-    }
-
-    /// The authorities of the nodes' certificates, and the keys of the nodes.
-    #[must_use]
-    pub fn trust(&self) -> &TrustState {
-        &self.trust
-    }
-
     /// The SIP accounts.
     #[must_use]
     pub fn accounts(&self) -> &Accounts {
         &self.accounts
-    }
-
-    /// The API keys. They are not objects, so drafts and rollbacks never change them.
-    #[must_use]
-    pub fn api_keys(&self) -> &ApiKeys {
-        &self.api_keys
-    }
-
-    /// The revoked tokens of room participants.
-    #[must_use]
-    pub fn token_revocations(&self) -> &TokenRevocations {
-        &self.token_revocations
-    }
-
-    /// The bytes that the projects have added to the log.
-    #[must_use]
-    pub fn log_usage(&self) -> &LogUsage {
-        &self.log_usage
-    }
-
-    /// Only the log calls this, because only it knows the encoded size of an envelope.
-    pub fn log_usage_mut(&mut self) -> &mut LogUsage {
-        &mut self.log_usage
-    }
-
-    /// The numbers of deltas since the objects were last stored whole.
-    #[must_use]
-    pub fn delta_chains(&self) -> &DeltaChains {
-        &self.delta_chains
-    }
-
-    /// Only the log calls this, because only it knows how an event is stored.
-    pub fn delta_chains_mut(&mut self) -> &mut DeltaChains {
-        &mut self.delta_chains
     }
 
     /// The tests that every change must pass.
@@ -396,37 +347,7 @@ impl Catalog {
             + self.accounts.len()
     }
 
-    /// Applies a recorded envelope. Only the log's state machine calls this.
-    pub fn apply(&mut self, envelope: &Envelope) {
-        let project = envelope.actor.project;
-        let updates_before = self.objects_of(project).own_index_updates();
-        for event in &envelope.events {
-            self.fold_in(project, event);
-        }
-        self.index_updates += self
-            .objects_of(project)
-            .own_index_updates()
-            .saturating_sub(updates_before);
-        self.revision = self.revision.next();
-        if !envelope.is_bookkeeping() {
-            self.note_change_of(project, self.revision);
-        }
-        // The change of another project must not invalidate the revision that a client of this one expects.
-        self.revisions_since_change = if envelope.is_bookkeeping() || !project.is_default() {
-            self.revisions_since_change + 1
-        } else {
-            0
-        };
-    }
-
-    /// The number of index entries that [`Self::apply`] has added or removed in all projects: a measure of its work.
-    /// Each process counts for itself, so only the difference between two revisions has a meaning.
-    #[must_use]
-    pub fn index_updates(&self) -> u64 {
-        self.index_updates
-    }
-
-    fn own_index_updates(&self) -> u64 {
+    fn index_updates(&self) -> u64 {
         self.trunk_claims.updates()
             + self.rule_claims.updates()
             + self.inbound_numbers.updates()
@@ -434,36 +355,11 @@ impl Catalog {
             + self.rule_numbers.updates()
     }
 
-    /// Applies events without advancing the revision, to decide the next command of the same envelope.
+    /// Applies events without advancing the revision.
     pub(crate) fn apply_events(&mut self, events: &[Event]) {
         for event in events {
             self.fold(event);
         }
-    }
-
-    /// Rebuilds the catalog of a snapshot from the events that would create its objects. Only the log's state machine
-    /// calls this.
-    #[must_use]
-    pub fn restored(revision: Revision, objects: impl IntoIterator<Item = Event>) -> Self {
-        let mut catalog = Self::default();
-        let mut project = ProjectId::DEFAULT;
-        for object in objects {
-            catalog.fold_in(project, &object);
-            // The objects of a project follow the event that creates it.
-            if let Event::Project(ProjectEvent::Set(next)) = &object {
-                project = next.id;
-                catalog.note_change_of(project, revision);
-            }
-        }
-        catalog.revision = revision;
-        catalog
-    }
-
-    /// Completes [`Self::restored`] with the [`Self::revisions_since_change`] of the snapshot.
-    #[must_use]
-    pub fn with_revisions_since_change(mut self, count: u64) -> Self {
-        self.revisions_since_change = count;
-        self
     }
 
     /// A copy with the objects of another revision, to which `changes` lead. Other settings stay as they are.
@@ -478,7 +374,7 @@ impl Catalog {
         catalog
     }
 
-    /// A copy at the same revision, with events that are not recorded yet.
+    /// A copy at the same revision, with events that are not recorded yet. Those of the cluster have no effect on it.
     #[must_use]
     pub fn assuming(&self, events: &[Event]) -> Self {
         let mut catalog = self.clone();
@@ -561,18 +457,9 @@ impl Catalog {
         }
     }
 
-    /// Applies an event that was decided in a project to the root catalog.
-    pub(crate) fn fold_in(&mut self, project: ProjectId, event: &Event) {
-        if project.is_default() || event.is_of_cluster() {
-            return self.fold(event);
-        }
-        self.projects.fold_in(project, event);
-    }
-
     fn fold(&mut self, event: &Event) {
         self.count_rule_work(event);
         match event {
-            Event::Project(event) => self.fold_project(event),
             Event::InboundTrunkCreated(trunk) | Event::InboundTrunkUpdated(trunk) => {
                 self.fold_inbound_trunk(&trunk.id, Some(trunk));
             }
@@ -587,11 +474,9 @@ impl Catalog {
             Event::DispatchRuleDeleted(id) => self.fold_dispatch_rule(id, None),
             Event::RouteSetCreated(set) | Event::RouteSetUpdated(set) => {
                 self.route_sets.insert(set.id.clone(), Arc::clone(set));
-                self.update_borrowers(&set.id);
             }
             Event::RouteSetDeleted(id) => {
                 self.route_sets.remove(id);
-                self.update_borrowers(id);
             }
             Event::CountryRouteSet(route) => {
                 self.country_routes
@@ -604,28 +489,23 @@ impl Catalog {
                 self.webhooks
                     .insert(webhook.id.clone(), Arc::clone(webhook));
             }
-            Event::Trust(event) => self.trust.fold(event),
             Event::WebhookDeleted(id) => {
                 self.webhooks.remove(id);
             }
-            Event::Joining(event) => self.joining.fold(event),
             Event::AccountCreated(account) | Event::AccountUpdated(account) => {
                 self.accounts.insert(account);
             }
             Event::AccountDeleted(id) => self.accounts.remove(id),
-            Event::Audited(_) => {}
-            Event::HistoryCompacted(next) => {
-                self.compaction.fold(next);
-                self.forget_ended(self.compaction.revision_time);
-            }
-            Event::TokensRevoked(event) => self.token_revocations.fold(event),
-            Event::Vault(event) => {
-                self.rotations.fold(event);
-                self.replace_secrets(event);
-            }
-            Event::ApiKey(event) => self.api_keys.fold(event),
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
             Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
+            Event::Project(_)
+            | Event::Trust(_)
+            | Event::Joining(_)
+            | Event::Audited(_)
+            | Event::HistoryCompacted(_)
+            | Event::TokensRevoked(_)
+            | Event::Vault(_)
+            | Event::ApiKey(_) => {}
         }
     }
 
@@ -640,7 +520,6 @@ impl Catalog {
         let [old, new] =
             [before, now].map(|trunk| trunk.map_or(&[][..], |trunk| &trunk.spec.numbers));
         self.inbound_numbers.replace(id, old, new);
-        self.update_borrowers(id);
     }
 
     fn fold_outbound_trunk(&mut self, id: &TrunkId, now: Option<&Arc<OutboundTrunk>>) {
@@ -654,7 +533,6 @@ impl Catalog {
             .replace(id, old.as_slice(), new.as_slice());
         let [old, new] = versions.map(|trunk| trunk.map_or(&[][..], |trunk| &trunk.spec.numbers));
         self.outbound_numbers.replace(id, old, new);
-        self.update_borrowers(id);
     }
 
     fn fold_dispatch_rule(&mut self, id: &DispatchRuleId, now: Option<&Arc<DispatchRule>>) {
@@ -668,4 +546,16 @@ impl Catalog {
             [before, now].map(|rule| rule.map_or(&[][..], |rule| &rule.spec.scope.numbers));
         self.rule_numbers.replace(id, old, new);
     }
+}
+
+/// Skips the parts that the maps share.
+fn changed_keys<'a, K: Ord, V: PartialEq>(
+    one: &'a OrdMap<K, V>,
+    other: &'a OrdMap<K, V>,
+) -> impl Iterator<Item = &'a K> {
+    one.diff(other).map(|item| match item {
+        DiffItem::Add(key, _)
+        | DiffItem::Remove(key, _)
+        | DiffItem::Update { new: (key, _), .. } => key,
+    })
 }

@@ -27,7 +27,7 @@ use crate::joining::JoinEvent;
 use crate::route_graph::check_deletions;
 use crate::trust::{TrustEvent, TrustState};
 use crate::validate::check_attributes;
-use crate::{Actor, Catalog, Command, Envelope, Event, Refusal, plan};
+use crate::{Actor, ClusterCatalog, Command, Envelope, Event, ProjectCatalog, Refusal, plan};
 
 /// Inputs of a decision besides the catalog and the command.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -46,14 +46,18 @@ pub struct Facts {
     pub expected_revision: Option<Revision>,
 }
 
-/// Decides a command in the project of its actor. `root` is the catalog with all projects.
+/// Decides a command in the project of its actor.
 ///
 /// # Errors
 /// [`Refusal`] when a field is invalid, an object is missing, or another object claims the same calls.
-pub fn decide(cluster: &Catalog, command: &Command, facts: Facts) -> Result<Envelope, Refusal> {
-    let own = cluster.of_project(facts.actor.project);
+pub fn decide(
+    cluster: &ClusterCatalog,
+    command: &Command,
+    facts: Facts,
+) -> Result<Envelope, Refusal> {
+    let own = cluster.view_or_closed(facts.actor.project);
     check_expected(&own, facts.expected_revision)?;
-    let mut events = all_events_of(&own, command, &facts)?;
+    let mut events = all_events_of(cluster, command, &facts)?;
     own.check_limits(&events)?;
     project::check_events(cluster, &own, &events)?;
     own_trunks::guard(&own, &mut events)?;
@@ -72,8 +76,8 @@ pub fn decide(cluster: &Catalog, command: &Command, facts: Facts) -> Result<Enve
 ///
 /// # Errors
 /// [`Refusal`], for example if another project has taken a number or an id meanwhile.
-pub fn check_across_projects(cluster: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
-    let own = cluster.of_project(envelope.actor.project);
+pub fn check_across_projects(cluster: &ClusterCatalog, envelope: &Envelope) -> Result<(), Refusal> {
+    let own = cluster.view_or_closed(envelope.actor.project);
     project::check_events(cluster, &own, &envelope.events)
 }
 
@@ -81,7 +85,7 @@ pub fn check_across_projects(cluster: &Catalog, envelope: &Envelope) -> Result<(
 ///
 /// # Errors
 /// [`Refusal::RevisionMismatch`], also for a revision that the catalog has not reached.
-pub fn check_expected(catalog: &Catalog, expected: Option<Revision>) -> Result<(), Refusal> {
+pub fn check_expected(catalog: &ProjectCatalog, expected: Option<Revision>) -> Result<(), Refusal> {
     let Some(expected) = expected else {
         return Ok(());
     };
@@ -95,22 +99,25 @@ pub fn check_expected(catalog: &Catalog, expected: Option<Revision>) -> Result<(
 
 /// The events of a command, and those of the routing rules that change with it.
 fn all_events_of(
-    catalog: &Catalog,
+    cluster: &ClusterCatalog,
     command: &Command,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
     if let Command::All(commands) = command {
         // Each command is decided against the result of the ones before it.
-        let mut then = catalog.clone();
+        let mut then = cluster.clone();
         let mut events = Vec::new();
         for command in commands {
             let more = all_events_of(&then, command, facts)?;
-            then.apply_events(&more);
+            for event in &more {
+                then.fold_in(facts.actor.project, event);
+            }
             events.extend(more);
         }
         return Ok(events);
     }
-    let mut events = events_of(catalog, command, facts)?;
+    let catalog = &cluster.view_or_closed(facts.actor.project);
+    let mut events = events_of(cluster, catalog, command, facts)?;
     // A draft states its rules completely, so no trunk is added to a rule automatically.
     if matches!(command, Command::Apply(_)) {
         return Ok(events);
@@ -130,7 +137,13 @@ fn all_events_of(
     Ok(events)
 }
 
-fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<Event>, Refusal> {
+/// `catalog` is that of the actor's project.
+fn events_of(
+    cluster: &ClusterCatalog,
+    catalog: &ProjectCatalog,
+    command: &Command,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
     let Facts {
         random,
         recorded_at,
@@ -179,13 +192,19 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         }
         Command::ReplaceWebhook(id, spec) => webhook::replace(catalog, id, spec, recorded_at),
         Command::DeleteWebhook(id) => webhook::delete(catalog, id),
-        Command::Joining(command) => {
-            let events = command.decide(catalog.joining(), random, recorded_at)?;
-            Ok(with_unpinned_keys(events, catalog.trust()))
+        // Before the decision, whose answer would tell a customer about the cluster.
+        Command::Joining(_) | Command::Vault(_) | Command::Trust(_) | Command::Project(_)
+            if !facts.actor.project.is_default() =>
+        {
+            Err(project::operator_only())
         }
-        Command::Vault(command) => vault::events(catalog, command),
+        Command::Joining(command) => {
+            let events = command.decide(cluster.joining(), random, recorded_at)?;
+            Ok(with_unpinned_keys(events, cluster.trust()))
+        }
+        Command::Vault(command) => vault::events(cluster, command),
         Command::Trust(command) => {
-            let events = command.events(catalog.trust()).into_iter();
+            let events = command.events(cluster.trust()).into_iter();
             Ok(events.map(Event::Trust).collect())
         }
         Command::CreateAccount(spec) => account::create(catalog, spec, random, recorded_at),
@@ -194,7 +213,7 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
         Command::DeleteAccount(id) => account::delete(catalog, id),
         Command::Audit(entry) => Ok(vec![Event::Audited(entry.clone())]),
         Command::RevokeTokens(revocation) => {
-            let event = catalog
+            let event = cluster
                 .token_revocations()
                 .decide(revocation, recorded_at)?;
             Ok(Vec::from_iter(
@@ -202,22 +221,22 @@ fn events_of(catalog: &Catalog, command: &Command, facts: &Facts) -> Result<Vec<
             ))
         }
         Command::CompactHistory(next) => {
-            let is_change = catalog
+            let is_change = cluster
                 .compaction()
-                .is_advanced_by(next, catalog.revision())?;
+                .is_advanced_by(next, cluster.revision())?;
             Ok(Vec::from_iter(
                 is_change.then(|| Event::HistoryCompacted(next.clone())),
             ))
         }
-        Command::ApiKey(command) => api_key::decide(catalog, command, facts),
-        Command::Project(command) => project::decide(catalog, command, facts),
+        Command::ApiKey(command) => api_key::decide(cluster.api_keys(), catalog, command, facts),
+        Command::Project(command) => project::decide(cluster, command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
-        Command::All(_) => all_events_of(catalog, command, facts),
+        Command::All(_) => all_events_of(cluster, command, facts),
     }
 }
 
-fn delete_trunk(catalog: &Catalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> {
+fn delete_trunk(catalog: &ProjectCatalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> {
     // Otherwise this would count as a missing trunk, and report a deletion that has not happened.
     if catalog.route_set(id).is_some() {
         let text = format!("{id} is a route set, not a trunk: delete it with DeleteRouteSet");
@@ -232,7 +251,7 @@ fn delete_trunk(catalog: &Catalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> 
 }
 
 /// Deleting a missing trunk succeeds.
-fn trunk_deleted(catalog: &Catalog, id: &TrunkId) -> Vec<Event> {
+fn trunk_deleted(catalog: &ProjectCatalog, id: &TrunkId) -> Vec<Event> {
     let inbound = catalog.inbound_trunk(id);
     let outbound = catalog.outbound_trunk(id);
     inbound
@@ -243,7 +262,7 @@ fn trunk_deleted(catalog: &Catalog, id: &TrunkId) -> Vec<Event> {
 }
 
 /// Finds the first unused id from `random` on.
-fn free_trunk_id(catalog: &Catalog, random: u128) -> TrunkId {
+fn free_trunk_id(catalog: &ProjectCatalog, random: u128) -> TrunkId {
     let is_free = |id: &TrunkId| catalog.is_free_trunk_id(id);
     first_free(random, TrunkId::from_random, is_free)
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use tandem_model::{ReceivedFormat, TrunkId, WebhookKey, international_prefix};
 
 use crate::numbers::{replace_prefix, shared_prefix};
-use crate::{Catalog, Object, ObjectId};
+use crate::{Object, ObjectId, ProjectCatalog};
 
 /// The wanted state of some objects. [`crate::plan()`] finds the events that lead there.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -23,7 +23,7 @@ pub struct Draft {
 impl Draft {
     /// Gives objects that a person wrote the form in which other commands store them: numbers have `+` in place of the
     /// international prefix, and rules have media options.
-    pub fn normalize(&mut self, catalog: &Catalog) {
+    pub fn normalize(&mut self, catalog: &ProjectCatalog) {
         let trunks = self.put.iter_mut().filter_map(normalize_trunk);
         let prefixes: HashMap<TrunkId, Box<str>> = trunks.collect();
         for object in &mut self.put {
@@ -44,7 +44,7 @@ impl Draft {
 
     /// Whether the draft has the catalog's first webhook, and still lacks [`Self::webhook_key`].
     #[must_use]
-    pub fn needs_webhook_key(&self, catalog: &Catalog) -> bool {
+    pub fn needs_webhook_key(&self, catalog: &ProjectCatalog) -> bool {
         self.webhook_key.is_none()
             && catalog.webhook_key().is_none()
             && self.put.iter().any(|one| matches!(one, Object::Webhook(_)))

@@ -247,7 +247,7 @@ impl Event {
         })
     }
 
-    /// Whether the event changes the root catalog, in whichever project it was decided.
+    /// Whether the event changes the settings of the cluster, in whichever project it was decided.
     pub(crate) fn is_of_cluster(&self) -> bool {
         self.object_id().is_none()
             && !matches!(self, Self::WebhookKeySet(_) | Self::PolicyTestsSet(_))

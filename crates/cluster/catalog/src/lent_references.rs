@@ -2,10 +2,10 @@
 
 use tandem_model::{ProjectId, ProjectSpec, ProjectState, TrunkId};
 
-use crate::{Catalog, Event, Object, Refusal};
+use crate::{ClusterCatalog, Event, Object, ProjectCatalog, Refusal};
 
 /// Refuses events of the default project that delete a carrier which another project uses.
-pub(crate) fn check_deletions(cluster: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+pub(crate) fn check_deletions(cluster: &ClusterCatalog, events: &[Event]) -> Result<(), Refusal> {
     for event in events {
         if let Event::InboundTrunkDeleted(id) = event {
             check_not_lent(cluster, id)?;
@@ -21,7 +21,7 @@ pub(crate) fn check_deletions(cluster: &Catalog, events: &[Event]) -> Result<(),
 
 /// Refuses new settings of a project that lack a carrier which the project uses.
 pub(crate) fn check_withdrawals(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     project: ProjectId,
     before: &ProjectSpec,
     after: &ProjectSpec,
@@ -33,12 +33,14 @@ pub(crate) fn check_withdrawals(
     before
         .carriers
         .iter()
-        .filter(|id| !after.carriers.contains(id) && cluster.carrier(id).is_some())
+        .filter(|id| {
+            !after.carriers.contains(id) && cluster.default_project().carrier(id).is_some()
+        })
         .try_for_each(|id| check_unused(cluster, project, id, "withdrawn"))
 }
 
 /// A project's calls arrive over a lent inbound trunk even if none of its rules names that trunk.
-fn check_not_lent(cluster: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+fn check_not_lent(cluster: &ClusterCatalog, id: &TrunkId) -> Result<(), Refusal> {
     let Some(project) = cluster.borrowers(id).next().map(|project| project.id) else {
         return Ok(());
     };
@@ -51,13 +53,15 @@ fn check_not_lent(cluster: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
 }
 
 fn check_unused(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     project: ProjectId,
     id: &TrunkId,
     change: &str,
 ) -> Result<(), Refusal> {
-    let catalog = cluster.of_project(project);
-    let Some(user) = catalog.objects().find(|object| refers_to(object, id)) else {
+    let user = cluster
+        .of_project(project)
+        .and_then(|catalog| catalog.objects().find(|object| refers_to(object, id)));
+    let Some(user) = user else {
         return Ok(());
     };
     Err(Refusal::Conflict {
@@ -76,7 +80,7 @@ fn refers_to(object: &Object, id: &TrunkId) -> bool {
 }
 
 /// Refuses a project's change of a lent carrier. It must fail even if it changes nothing, or it would confirm a guess of a header.
-pub(crate) fn check_is_own(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+pub(crate) fn check_is_own(catalog: &ProjectCatalog, id: &TrunkId) -> Result<(), Refusal> {
     if !catalog.is_lent(id) {
         return Ok(());
     }

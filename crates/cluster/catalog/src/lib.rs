@@ -1,8 +1,8 @@
 //! Decides and applies changes of trunks and dispatch rules.
 //!
-//! [`decide`] turns a [`Command`] into an [`Envelope`] of [`Event`]s or a [`Refusal`]; [`Catalog`] is the state after
-//! all events. Both are pure: ids, wall-clock time and random bits are passed in as [`Facts`]. `tandem-dispatch` finds
-//! the rule for a call; `tandem-consensus` replicates the log.
+//! [`decide`] turns a [`Command`] into an [`Envelope`] of [`Event`]s or a [`Refusal`]; [`ClusterCatalog`] is the state
+//! after all events, with a [`ProjectCatalog`] for each project. All are pure: ids, wall-clock time and random bits are passed
+//! in as [`Facts`]. `tandem-dispatch` finds the rule for a call; `tandem-consensus` replicates the log.
 
 mod account_update;
 mod accounts;
@@ -48,7 +48,8 @@ pub use api_keys::{
     ApiKeys, KeyCommand, KeyEvent, KeyLimitsUpdate, KeyUpdate, OperatorKey, RunningCalls,
 };
 pub use audit::{AuditEntry, AuditedAction};
-pub use catalog::Catalog;
+pub use catalog::ProjectCatalog;
+pub use catalog::cluster::ClusterCatalog;
 pub use catalog::projects::Projects;
 pub use change::Change;
 pub use command::{

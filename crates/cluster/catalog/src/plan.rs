@@ -21,7 +21,7 @@ use crate::validate::{
     check_new_webhook, check_outbound, check_route, check_rule, check_rule_claims,
     check_rule_headers, check_trunk_claims, check_url_tokens,
 };
-use crate::{Catalog, Draft, Event, Object, Refusal, texts};
+use crate::{Draft, Event, Object, ProjectCatalog, Refusal, texts};
 
 /// The changes that a [`Draft`] needs.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ pub struct Plan {
     /// The deletions, then the created and changed objects in the order of the draft.
     pub events: Vec<Event>,
     /// The catalog after the events, still with its former revision.
-    pub catalog: Catalog,
+    pub catalog: ProjectCatalog,
 }
 
 /// An object of a [`Draft`] that cannot be stored.
@@ -49,7 +49,7 @@ pub struct Problem {
 ///
 /// # Errors
 /// One [`Problem`] for each object that is invalid or conflicts with another; never an empty list.
-pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Vec<Problem>> {
+pub fn plan(catalog: &ProjectCatalog, draft: &Draft, now: Timestamp) -> Result<Plan, Vec<Problem>> {
     plan_with(catalog, draft, now, |object| {
         check_attributes(catalog, object)
     })
@@ -57,7 +57,7 @@ pub fn plan(catalog: &Catalog, draft: &Draft, now: Timestamp) -> Result<Plan, Ve
 
 /// Like [`plan()`] for objects from the history, whose attributes are restored even if this release would reject them.
 pub(crate) fn plan_rollback(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     draft: &Draft,
     now: Timestamp,
 ) -> Result<Plan, Vec<Problem>> {
@@ -65,7 +65,7 @@ pub(crate) fn plan_rollback(
 }
 
 fn plan_with(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     draft: &Draft,
     now: Timestamp,
     check_first: impl Fn(&Object) -> Result<(), Refusal>,
@@ -128,7 +128,7 @@ fn plan_with(
 }
 
 /// Checks the references of the draft's route sets in the final state, so that a set may precede its targets.
-fn route_set_problems(after: &Catalog, draft: &Draft) -> Vec<Problem> {
+fn route_set_problems(after: &ProjectCatalog, draft: &Draft) -> Vec<Problem> {
     let graph = LazyCell::new(|| RouteGraph::of(after));
     let mut problems = Vec::new();
     for (index, object) in draft.put.iter().enumerate() {
@@ -150,7 +150,7 @@ impl Plan {
 
 /// The events of [`crate::Command::Apply`].
 pub(crate) fn events(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     draft: &Draft,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
@@ -165,8 +165,8 @@ pub(crate) fn events(
     Ok(key.into_iter().chain(plan.events).collect())
 }
 
-/// Checks an object against a catalog that has [released](Catalog::release_for) its former version.
-fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
+/// Checks an object against a catalog that has [released](ProjectCatalog::release_for) its former version.
+fn check(catalog: &ProjectCatalog, object: &Object) -> Result<(), Refusal> {
     match object {
         Object::InboundTrunk(trunk) => {
             check_trunk_id(catalog, object, &trunk.id)?;
@@ -198,7 +198,7 @@ fn check(catalog: &Catalog, object: &Object) -> Result<(), Refusal> {
     }
 }
 
-fn check_trunk_id(catalog: &Catalog, object: &Object, id: &TrunkId) -> Result<(), Refusal> {
+fn check_trunk_id(catalog: &ProjectCatalog, object: &Object, id: &TrunkId) -> Result<(), Refusal> {
     let is_update = catalog.object(&object.id()).is_some() && !catalog.is_lent(id);
     if is_update || catalog.is_free_trunk_id(id) {
         return Ok(());
@@ -210,7 +210,7 @@ fn check_trunk_id(catalog: &Catalog, object: &Object, id: &TrunkId) -> Result<()
 
 #[cfg(test)]
 mod tests {
-    use tandem_model::{InboundTrunk, InboundTrunkSpec, PhoneNumber, Revision, Stamps};
+    use tandem_model::{InboundTrunk, InboundTrunkSpec, PhoneNumber, Stamps};
 
     use super::*;
 
@@ -233,7 +233,7 @@ mod tests {
             delete: delete.iter().map(|id| trunk(id, "").id()).collect(),
             webhook_key: None,
         };
-        let catalog = Catalog::restored(Revision(1), stored);
+        let catalog = ProjectCatalog::default().assuming(&stored);
         plan(&catalog, &draft, Timestamp::default())
     }
 

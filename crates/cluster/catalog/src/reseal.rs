@@ -13,7 +13,7 @@ use tandem_model::{DispatchRuleSpec, PinTag, Sealed, SealedPin, UrlAttribute};
 
 use crate::catalog::secrets::{egress_mut, test_tags_mut};
 use crate::vault::{SecretKind, VaultEvent};
-use crate::{Catalog, Command, Event, Object, Rollback};
+use crate::{ClusterCatalog, Command, Event, Object, ProjectCatalog, Rollback};
 
 /// Access to the vault keys, which this crate does not have. Equal arguments must give equal results, even if several
 /// rotations lie between the old key and the one in use.
@@ -27,14 +27,14 @@ pub trait Resealer {
 
 /// Seals the secrets of a change to a catalog again.
 pub struct Resealing<'a> {
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     keys: &'a dyn Resealer,
 }
 
 impl<'a> Resealing<'a> {
-    /// `catalog` is the state before the change.
+    /// `catalog` is the state of the actor's project before the change.
     #[must_use]
-    pub fn new(catalog: &'a Catalog, keys: &'a dyn Resealer) -> Self {
+    pub fn new(catalog: &'a ProjectCatalog, keys: &'a dyn Resealer) -> Self {
         Self { catalog, keys }
     }
 
@@ -79,11 +79,11 @@ impl<'a> Resealing<'a> {
         }
     }
 
-    /// Replaces all tags and secrets. Removes the steps of a rotation that then change nothing.
-    pub fn events(&self, events: &mut Vec<Event>) {
+    /// Replaces all tags and secrets. Removes the steps of a rotation that then change nothing in `cluster`.
+    pub fn events(&self, cluster: &ClusterCatalog, events: &mut Vec<Event>) {
         events.retain_mut(|event| {
             if let Event::Vault(step) = event {
-                return self.rotation_step(step);
+                return self.rotation_step(cluster, step);
             }
             self.event(event);
             true
@@ -93,18 +93,20 @@ impl<'a> Resealing<'a> {
     /// The catalog with all PIN tags under the key in use. The catalog of a past revision may have tags of several
     /// keys.
     #[must_use]
-    pub fn retagged_catalog(&self) -> Catalog {
+    pub fn retagged_catalog(&self) -> ProjectCatalog {
         let is_outdated = |pin: &SealedPin| self.keys.retag(pin.tag) != pin.tag;
         let rules = self.catalog.dispatch_rules();
         let rules = rules.filter(|rule| rule.spec.pin.as_ref().is_some_and(is_outdated));
-        let mut events = rules.cloned().map(Event::DispatchRuleUpdated).collect();
-        self.events(&mut events);
+        let mut events: Vec<_> = rules.cloned().map(Event::DispatchRuleUpdated).collect();
+        for event in &mut events {
+            self.event(event);
+        }
         self.catalog.assuming(&events)
     }
 
     /// Replaces the tags or ciphertexts in a step of a rotation, and drops the secrets that need no new one. Returns
     /// whether the event still changes anything.
-    fn rotation_step(&self, event: &mut VaultEvent) -> bool {
+    fn rotation_step(&self, cluster: &ClusterCatalog, event: &mut VaultEvent) -> bool {
         match event {
             VaultEvent::KeyRotated {
                 rule_tags,
@@ -116,7 +118,7 @@ impl<'a> Resealing<'a> {
             }
             VaultEvent::SecretsResealed { secrets, is_last } => {
                 secrets.retain_mut(|(id, sealed)| {
-                    let owner = self.catalog.owner_of(id);
+                    let owner = cluster.owner_of(id);
                     let resealed = owner.and_then(|owner| self.resealed(&owner, id.kind));
                     resealed.map(|resealed| *sealed = resealed).is_some()
                 });

@@ -12,7 +12,7 @@ use crate::object::stamps;
 use crate::plan::plan_rollback;
 use crate::route_graph::check_deletions;
 use crate::validate::{check_numbers_are_free, fallback_trunks, is_routing_rule};
-use crate::{Catalog, Change, Draft, Event, Object, ObjectId, Plan, Refusal};
+use crate::{Change, Draft, Event, Object, ObjectId, Plan, ProjectCatalog, Refusal};
 
 /// The most numbers that a refusal lists.
 const MAX_LISTED_NUMBERS: usize = 10;
@@ -37,7 +37,7 @@ impl Rollback {
     /// # Errors
     /// [`Refusal::Conflict`] with the object that now matches the same calls, has changed again, or uses a trunk that
     /// would be deleted; [`Refusal::Invalid`] for an object that this release no longer accepts.
-    pub fn plan(&self, catalog: &Catalog, now: Timestamp) -> Result<Plan, Refusal> {
+    pub fn plan(&self, catalog: &ProjectCatalog, now: Timestamp) -> Result<Plan, Refusal> {
         let draft = match self {
             Self::Everything(objects) => complete_draft(catalog, objects),
             Self::Objects { changes, force } => partial_draft(catalog, changes, *force)?,
@@ -86,7 +86,7 @@ impl Rollback {
 
 /// The draft that leaves exactly the `wanted` objects in the catalog. Both are sorted by id, and are compared in one
 /// pass. Unchanged objects share their memory, so that only pointers are compared.
-fn complete_draft(catalog: &Catalog, wanted: &[Object]) -> Draft {
+fn complete_draft(catalog: &ProjectCatalog, wanted: &[Object]) -> Draft {
     let mut draft = Draft::default();
     let mut wanted = wanted.iter().peekable();
     for stored in catalog.objects() {
@@ -104,7 +104,11 @@ fn complete_draft(catalog: &Catalog, wanted: &[Object]) -> Draft {
     draft
 }
 
-fn partial_draft(catalog: &Catalog, changes: &[Change], force: bool) -> Result<Draft, Refusal> {
+fn partial_draft(
+    catalog: &ProjectCatalog,
+    changes: &[Change],
+    force: bool,
+) -> Result<Draft, Refusal> {
     let mut draft = Draft::default();
     for Change { id, before, after } in changes {
         let stored = catalog.object(id);
@@ -128,7 +132,11 @@ fn partial_draft(catalog: &Catalog, changes: &[Change], force: bool) -> Result<D
 }
 
 /// An inbound routing rule cannot get back a number that another rule has taken.
-fn check_routed_numbers(before: &Catalog, after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
+fn check_routed_numbers(
+    before: &ProjectCatalog,
+    after: &ProjectCatalog,
+    draft: &Draft,
+) -> Result<(), Refusal> {
     for object in &draft.put {
         if let Object::DispatchRule(rule) = object
             && is_routing_rule(rule)
@@ -144,7 +152,7 @@ fn check_routed_numbers(before: &Catalog, after: &Catalog, draft: &Draft) -> Res
 }
 
 /// Refuses to delete a trunk that a remaining object uses.
-fn check_trunks(after: &Catalog, draft: &Draft) -> Result<(), Refusal> {
+fn check_trunks(after: &ProjectCatalog, draft: &Draft) -> Result<(), Refusal> {
     let trunk = |id: &ObjectId| match id {
         ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) | ObjectId::RouteSet(id) => {
             Some(id.clone())

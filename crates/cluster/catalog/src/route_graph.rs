@@ -7,20 +7,20 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_model::{RouteSet, TrunkId};
 
-use crate::{Catalog, Event, Object, Refusal};
+use crate::{Event, Object, ProjectCatalog, Refusal};
 
 /// For each set, its neighbours in one direction.
 type Edges<'a> = BTreeMap<&'a TrunkId, BTreeSet<&'a TrunkId>>;
 
 /// The references between the route sets of a catalog.
 pub(crate) struct RouteGraph<'a> {
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     children: Edges<'a>,
     parents: Edges<'a>,
 }
 
 impl<'a> RouteGraph<'a> {
-    pub(crate) fn of(catalog: &'a Catalog) -> Self {
+    pub(crate) fn of(catalog: &'a ProjectCatalog) -> Self {
         let mut children = Edges::new();
         let mut parents = Edges::new();
         for set in catalog.route_sets() {
@@ -93,7 +93,7 @@ fn levels<'a>(edges: &Edges<'a>, start: &'a TrunkId) -> Vec<BTreeSet<&'a TrunkId
 }
 
 /// Refuses events that delete a target of a route set. `after` is the catalog with these events.
-pub(crate) fn check_deletions(after: &Catalog, events: &[Event]) -> Result<(), Refusal> {
+pub(crate) fn check_deletions(after: &ProjectCatalog, events: &[Event]) -> Result<(), Refusal> {
     let deleted: BTreeSet<_> = events.iter().filter_map(deleted_target).collect();
     if deleted.is_empty() {
         return Ok(());

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::StreamExt;
-use tandem_catalog::{Actor, Catalog, Envelope, Event};
+use tandem_catalog::{Actor, ClusterCatalog, Envelope, Event};
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, NoPeers, Observer, Profile, Retention, Start,
     Timing,
@@ -25,8 +25,8 @@ const OBJECTS_AN_ENVELOPE: u64 = 1_000;
 struct NullObserver;
 
 impl Observer for NullObserver {
-    fn applied(&self, _: &[(Revision, Arc<Envelope>)], _: &Arc<Catalog>) {}
-    fn installed(&self, _: &Arc<Catalog>) {}
+    fn applied(&self, _: &[(Revision, Arc<Envelope>)], _: &Arc<ClusterCatalog>) {}
+    fn installed(&self, _: &Arc<ClusterCatalog>) {}
 }
 
 #[tokio::main(flavor = "multi_thread", worker_threads = 2)]
@@ -126,7 +126,7 @@ async fn cold_start(rules: u64) {
     let begun = Instant::now();
     let (consensus, owner) = open(dir.path()).await;
     let elapsed = begun.elapsed().as_secs_f64();
-    let objects = consensus.catalog().object_count();
+    let objects = consensus.catalog().default_project().object_count();
     println!(
         "cold start with {objects} objects, {tail} entries behind the snapshot: {elapsed:.2} s"
     );
@@ -160,7 +160,7 @@ async fn submit(consensus: &Consensus, events: Vec<Event>) {
         expected_revision: None,
         events,
     };
-    let decide = move |_: &Catalog| -> Result<_, &'static str> { Ok(envelope) };
+    let decide = move |_: &ClusterCatalog| -> Result<_, &'static str> { Ok(envelope) };
     consensus.submit(decide).await.expect("recorded");
 }
 

@@ -11,7 +11,7 @@ use std::time::Duration;
 use openraft::error::ClientWriteError;
 use openraft::impls::ProgressResponder;
 use openraft::raft::ClientWriteResult;
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{ClusterCatalog, Envelope};
 use tandem_model::{EventId, Revision};
 use tandem_telemetry::spans;
 use tokio::sync::oneshot;
@@ -112,7 +112,7 @@ impl Batch {
         mut self,
         raft: &Raft,
         lead: &Lead,
-        catalog: &Catalog,
+        catalog: &ClusterCatalog,
         timeout: Duration,
     ) -> PendingBatch {
         // No empty entry is written, because refused requests could then fill the disk.

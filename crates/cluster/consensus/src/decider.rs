@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::async_runtime::watch::WatchReceiver;
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{ClusterCatalog, Envelope};
 use tandem_model::{EventId, Revision};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until, timeout};
@@ -61,7 +61,7 @@ pub(crate) struct Decider {
     context: Arc<NodeContext>,
     submissions: Submissions,
     /// The catalog with all pending changes applied.
-    speculative: Catalog,
+    speculative: ClusterCatalog,
     in_flight: VecDeque<PendingBatch>,
     /// How many submissions the next batch is expected to have: those of the last answered batch, plus those that
     /// waited at that moment.
@@ -97,7 +97,7 @@ impl Decider {
         Self {
             context,
             submissions,
-            speculative: Catalog::default(),
+            speculative: ClusterCatalog::default(),
             in_flight: VecDeque::new(),
             expected: 0,
             answered_at: Instant::now(),
@@ -362,7 +362,7 @@ impl Decider {
 
     fn reset_catalog(&mut self) {
         self.by_event = HashMap::new();
-        self.speculative = Catalog::clone(&self.context.published.catalog.load());
+        self.speculative = ClusterCatalog::clone(&self.context.published.catalog.load());
     }
 }
 

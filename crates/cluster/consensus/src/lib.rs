@@ -1,7 +1,7 @@
 //! The replicated log of envelopes: openraft on sled, with a journal and snapshots.
 //!
 //! Records the decisions of `tandem-catalog` durably and in order, and applies them to the catalog; no other crate
-//! calls `Catalog::apply`. The crate makes no decisions and knows no commands. Types of openraft and sled are private,
+//! calls `ClusterCatalog::apply`. The crate makes no decisions and knows no commands. Types of openraft and sled are private,
 //! and their formats are used neither on disk nor between nodes. Read [`Consensus`] and [`Observer`] first.
 
 mod backfill;

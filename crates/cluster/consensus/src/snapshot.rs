@@ -7,7 +7,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use prost::Message;
-use tandem_catalog::{Catalog, DailyWrites, Event, KeyEvent, LogUsage, ProjectEvent};
+use tandem_catalog::{
+    ClusterCatalog, DailyWrites, Event, KeyEvent, LogUsage, ProjectCatalog, ProjectEvent,
+};
 use tandem_model::{EventId, ProjectId, Revision};
 use tandem_tasks::lock;
 
@@ -98,7 +100,7 @@ impl SnapshotDir {
     pub(crate) fn write(
         &self,
         meta: &SnapshotMeta,
-        catalog: &Catalog,
+        catalog: &ClusterCatalog,
         event_ids: Vec<String>,
     ) -> io::Result<SnapshotFile> {
         let next = self.next_path();
@@ -190,7 +192,7 @@ impl SnapshotDir {
 /// The content of a snapshot.
 pub(crate) struct Content {
     pub(crate) meta: SnapshotMeta,
-    pub(crate) catalog: Catalog,
+    pub(crate) catalog: ClusterCatalog,
     /// The ids of the newest envelopes, oldest first.
     pub(crate) event_ids: Vec<EventId>,
 }
@@ -226,7 +228,7 @@ impl SnapshotFile {
                 None
             })
         });
-        let mut catalog = Catalog::restored(Revision(head.revision), objects)
+        let mut catalog = ClusterCatalog::restored(Revision(head.revision), objects)
             .with_revisions_since_change(head.revisions_since_change);
         if let Some(error) = failure {
             return Err(error);
@@ -253,7 +255,11 @@ impl SnapshotFile {
 }
 
 /// Writes and syncs the base of a journal.
-pub(crate) fn write_base(path: &Path, base: wire::BaseHead, catalog: &Catalog) -> io::Result<()> {
+pub(crate) fn write_base(
+    path: &Path,
+    base: wire::BaseHead,
+    catalog: &ClusterCatalog,
+) -> io::Result<()> {
     let head = wire::SnapshotHead {
         base: Some(base),
         ..head_to_wire(&SnapshotMeta::default(), catalog, Vec::new())
@@ -262,7 +268,11 @@ pub(crate) fn write_base(path: &Path, base: wire::BaseHead, catalog: &Catalog) -
 }
 
 /// Writes and syncs a file with all objects of a catalog.
-fn write_catalog(path: &Path, head: &wire::SnapshotHead, catalog: &Catalog) -> io::Result<()> {
+fn write_catalog(
+    path: &Path,
+    head: &wire::SnapshotHead,
+    catalog: &ClusterCatalog,
+) -> io::Result<()> {
     let mut writer = Writer::create(path)?;
     writer.record(&head.encode_to_vec())?;
     let mut buffer = Vec::new();
@@ -281,8 +291,8 @@ fn next_object(reader: &mut Reader) -> io::Result<Option<Event>> {
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 
-/// The default project, and then each other one with its objects, as [`Catalog::restored`] expects them.
-fn all_objects(cluster: &Catalog) -> impl Iterator<Item = Event> {
+/// The default project, and then each other one with its objects, as [`ClusterCatalog::restored`] expects them.
+fn all_objects(cluster: &ClusterCatalog) -> impl Iterator<Item = Event> {
     let reservations = cluster
         .projects()
         .requires_reservations()
@@ -292,7 +302,7 @@ fn all_objects(cluster: &Catalog) -> impl Iterator<Item = Event> {
         project
             .map(Event::Project)
             .into_iter()
-            .chain(objects(catalog))
+            .chain(objects(cluster, catalog))
     });
     // The compaction comes first, where it finds nothing to forget.
     cluster
@@ -303,31 +313,45 @@ fn all_objects(cluster: &Catalog) -> impl Iterator<Item = Event> {
         .chain(reservations.map(Event::Project))
 }
 
-/// Converts each object of the catalog to the event that would create it.
-fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
+/// Converts each object of a project to the event that would create it. The cluster's own settings are stored among the
+/// objects of the default project.
+fn objects(cluster: &ClusterCatalog, catalog: &ProjectCatalog) -> impl Iterator<Item = Event> {
+    let cluster = catalog
+        .project_id()
+        .is_default()
+        .then_some(cluster)
+        .into_iter();
     let inbound = catalog.inbound_trunks().cloned();
     let outbound = catalog.outbound_trunks().cloned();
     let rules = catalog.dispatch_rules().cloned();
     let routes = catalog.country_routes().cloned();
     let key = catalog.webhook_key().cloned().into_iter();
     let webhooks = catalog.webhooks().cloned();
-    let rotations = catalog.rotations().events().map(Box::new);
+    let trust = cluster.clone().flat_map(|cluster| cluster.trust().events());
+    let rotations = cluster
+        .clone()
+        .flat_map(|cluster| cluster.rotations().events());
+    let joining = cluster
+        .clone()
+        .flat_map(|cluster| cluster.joining().events());
     let tests = Some(catalog.policy_tests()).filter(|tests| !tests.is_empty());
-    let revocations = catalog.token_revocations().events().map(Box::new);
-    let api_keys = catalog.api_keys().iter().cloned().map(KeyEvent::Created);
+    let api_keys = cluster
+        .clone()
+        .flat_map(|cluster| cluster.api_keys().iter());
+    let revocations = cluster.flat_map(|cluster| cluster.token_revocations().events());
     inbound
         .map(Event::InboundTrunkCreated)
         .chain(outbound.map(Event::OutboundTrunkCreated))
         .chain(catalog.route_sets().cloned().map(Event::RouteSetCreated))
         .chain(rules.map(Event::DispatchRuleCreated))
         .chain(routes.map(Event::CountryRouteSet))
-        .chain(catalog.trust().events().map(Event::Trust))
+        .chain(trust.map(Event::Trust))
         .chain(key.map(Event::WebhookKeySet))
-        .chain(rotations.map(Event::Vault))
+        .chain(rotations.map(Box::new).map(Event::Vault))
         .chain(webhooks.map(Event::WebhookCreated))
-        .chain(catalog.joining().events().map(Event::Joining))
-        .chain(api_keys.map(Event::ApiKey))
-        .chain(revocations.map(Event::TokensRevoked))
+        .chain(joining.map(Event::Joining))
+        .chain(api_keys.cloned().map(KeyEvent::Created).map(Event::ApiKey))
+        .chain(revocations.map(Box::new).map(Event::TokensRevoked))
         .chain(
             catalog
                 .accounts()
@@ -340,7 +364,7 @@ fn objects(catalog: &Catalog) -> impl Iterator<Item = Event> {
 
 fn head_to_wire(
     meta: &SnapshotMeta,
-    catalog: &Catalog,
+    catalog: &ClusterCatalog,
     event_ids: Vec<String>,
 ) -> wire::SnapshotHead {
     let membership = &meta.last_membership;
@@ -349,7 +373,7 @@ fn head_to_wire(
         membership_log_id: membership.log_id().as_ref().map(entry::log_id_to_wire),
         membership: Some(entry::membership_to_wire(membership.membership())),
         revision: catalog.revision().0,
-        revisions_since_change: catalog.revisions_since_change(),
+        revisions_since_change: catalog.default_project().revisions_since_change(),
         project_writes: usage_to_wire(catalog.log_usage()),
         delta_chains: catalog
             .delta_chains()
@@ -415,7 +439,7 @@ mod tests {
                 ..SnapshotMeta::default()
             };
             snapshots
-                .write(&meta, &Catalog::default(), Vec::new())
+                .write(&meta, &ClusterCatalog::default(), Vec::new())
                 .expect("written");
         }
         assert_eq!(snapshots.verify().expect("whole").0, Some(log_id(1, 9)));
@@ -431,7 +455,7 @@ mod tests {
             change_bytes: 2,
             bookkeeping_bytes: 3,
         };
-        let mut catalog = Catalog::default();
+        let mut catalog = ClusterCatalog::default();
         catalog.log_usage_mut().restore(project, writes);
         catalog.delta_chains_mut().lengthen(7);
         let meta = SnapshotMeta {

@@ -14,7 +14,7 @@ use futures::future::BoxFuture;
 use futures::{Stream, StreamExt};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder, Snapshot};
-use tandem_catalog::{Catalog, Cut, Envelope, Event};
+use tandem_catalog::{ClusterCatalog, Cut, Envelope, Event};
 use tandem_model::{EventId, Revision, VaultKeyId};
 use tandem_tasks::lock;
 use tokio::sync::watch;
@@ -35,10 +35,10 @@ pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
 /// Runs on the log's own task: do long work elsewhere.
 pub trait Observer: Send + Sync + 'static {
     /// Called after envelopes were applied, in this order; `catalog` is the result of the last one.
-    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<Catalog>);
+    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<ClusterCatalog>);
 
     /// Called when the whole catalog was replaced: at start, and by a snapshot from another node.
-    fn installed(&self, catalog: &Arc<Catalog>);
+    fn installed(&self, catalog: &Arc<ClusterCatalog>);
 
     /// The vault key that this node seals with. A leader admits no node with a key that the cluster has never used.
     fn vault_key(&self) -> VaultKeyId {
@@ -54,7 +54,7 @@ pub trait Observer: Send + Sync + 'static {
 
 /// State that the state machine shares with the rest of the crate.
 pub(crate) struct Published {
-    pub(crate) catalog: ArcSwap<Catalog>,
+    pub(crate) catalog: ArcSwap<ClusterCatalog>,
     /// Whether the observer is notified. False while a restart replays the log.
     pub(crate) live: AtomicBool,
     /// The entry that a snapshot should include; see `log_upkeep.rs`.
@@ -156,7 +156,7 @@ impl Snapshots {
 
 /// The catalog at the last applied entry.
 pub(crate) struct StateMachine {
-    catalog: Catalog,
+    catalog: ClusterCatalog,
     applied: Option<LogId>,
     membership: StoredMembership,
     snapshots: Snapshots,
@@ -177,7 +177,7 @@ impl StateMachine {
         schedule: SnapshotSchedule,
     ) -> Self {
         Self {
-            catalog: Catalog::default(),
+            catalog: ClusterCatalog::default(),
             applied: None,
             membership: StoredMembership::default(),
             snapshots,
@@ -261,13 +261,14 @@ impl StateMachine {
         }
     }
 
-    fn publish(&self) -> Arc<Catalog> {
+    fn publish(&self) -> Arc<ClusterCatalog> {
         let catalog = Arc::new(self.catalog.clone());
         self.published.catalog.store(Arc::clone(&catalog));
         let cut = catalog.compaction().cut;
-        let is_due = self
-            .schedule
-            .is_due(catalog.object_count(), self.snapshots.dir.bytes());
+        let is_due = self.schedule.is_due(
+            catalog.default_project().object_count(),
+            self.snapshots.dir.bytes(),
+        );
         // A snapshot from before a cut may have objects that the cut drops.
         if is_due || cut != *self.published.cut.borrow() {
             self.published.want_snapshot(self.applied);
@@ -404,7 +405,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 /// Writes a snapshot of one log position while later entries are applied.
 pub(crate) struct Builder {
     meta: SnapshotMeta,
-    catalog: Catalog,
+    catalog: ClusterCatalog,
     event_ids: Vec<String>,
     snapshots: Snapshots,
     journal: Arc<Journal>,

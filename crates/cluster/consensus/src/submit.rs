@@ -8,7 +8,7 @@ use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{ClusterCatalog, Envelope};
 use tandem_model::{EventId, Revision, VaultKeyId};
 use tokio::sync::oneshot;
 use tracing::Span;
@@ -154,7 +154,7 @@ pub(crate) trait Proposal: Send {
     fn is_abandoned(&self) -> bool;
 
     /// Decides against the catalog, once. `None` if the change is refused; the caller learns that from [`Self::refuse`].
-    fn decide(&mut self, catalog: &Catalog) -> Option<Envelope>;
+    fn decide(&mut self, catalog: &ClusterCatalog) -> Option<Envelope>;
 
     /// Sends the refusal of [`Self::decide`] to the caller.
     fn refuse(self: Box<Self>);
@@ -173,7 +173,7 @@ pub(crate) fn proposal<F, R>(
     decide: F,
 ) -> (Box<dyn Proposal>, Answer<R>)
 where
-    F: FnOnce(&Catalog) -> Result<Envelope, R> + Send + 'static,
+    F: FnOnce(&ClusterCatalog) -> Result<Envelope, R> + Send + 'static,
     R: fmt::Debug + fmt::Display + Send + 'static,
 {
     let (answer, receiver) = oneshot::channel();
@@ -197,7 +197,7 @@ struct Submission<F, R: fmt::Debug + fmt::Display> {
 
 impl<F, R> Proposal for Submission<F, R>
 where
-    F: FnOnce(&Catalog) -> Result<Envelope, R> + Send,
+    F: FnOnce(&ClusterCatalog) -> Result<Envelope, R> + Send,
     R: fmt::Debug + fmt::Display + Send,
 {
     fn event_id(&self) -> Option<&EventId> {
@@ -212,7 +212,7 @@ where
         self.answer.is_closed()
     }
 
-    fn decide(&mut self, catalog: &Catalog) -> Option<Envelope> {
+    fn decide(&mut self, catalog: &ClusterCatalog) -> Option<Envelope> {
         let decide = self.decide.take()?;
         // A request that stopped the leader would be repeated at the next one. The closure only reads the catalog, so
         // the decider can go on. The caller gets `Unknown::Stopped`, because its channel closes.

@@ -212,7 +212,7 @@ fn broken(what: &'static str) -> io::Error {
 
 #[cfg(test)]
 mod tests {
-    use tandem_catalog::Catalog;
+    use tandem_catalog::ClusterCatalog;
     use tempfile::tempdir;
 
     use super::*;
@@ -236,7 +236,11 @@ mod tests {
         let dir = tempdir().expect("a directory");
         let open = |name| SnapshotDir::open(dir.path().join(name)).expect("a directory");
         let event_ids = vec!["x".repeat(3 * CHUNK_BYTES as usize)];
-        let file = open("sender").write(&SnapshotMeta::default(), &Catalog::default(), event_ids);
+        let file = open("sender").write(
+            &SnapshotMeta::default(),
+            &ClusterCatalog::default(),
+            event_ids,
+        );
         let file = file.expect("written");
 
         assert!(send(&file, &open("receiver"), 2).await.is_err());

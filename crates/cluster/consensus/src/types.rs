@@ -10,7 +10,7 @@ use bytes::Bytes;
 use openraft::error::RPCError;
 use openraft::impls::leader_id_std::LeaderId;
 use openraft::raft::StreamAppendResult;
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{ClusterCatalog, Envelope};
 use tandem_model::Revision;
 use tandem_tasks::lock;
 
@@ -153,15 +153,18 @@ impl Record {
         self.bytes.len() + self.stored.omitted_bytes()
     }
 
-    /// Applies the envelope to the root catalog, and returns it with whole objects. After an error, the catalog is unchanged.
-    pub(crate) fn apply_to(&self, catalog: &mut Catalog) -> Result<Arc<Envelope>, DecodeError> {
+    /// Applies the envelope to the catalog, and returns it with whole objects. After an error, the catalog is unchanged.
+    pub(crate) fn apply_to(
+        &self,
+        catalog: &mut ClusterCatalog,
+    ) -> Result<Arc<Envelope>, DecodeError> {
         let envelope = self.stored.resolve(catalog)?;
         self.apply_resolved(&envelope, catalog);
         Ok(envelope)
     }
 
     /// As [`Self::apply_to`], for the node that has decided the whole `envelope`.
-    pub(crate) fn apply_resolved(&self, envelope: &Envelope, catalog: &mut Catalog) {
+    pub(crate) fn apply_resolved(&self, envelope: &Envelope, catalog: &mut ClusterCatalog) {
         catalog.apply(envelope);
         catalog
             .log_usage_mut()
@@ -182,7 +185,7 @@ pub(crate) struct Group {
 /// The envelopes of a group with whole objects, and the catalog after them.
 struct GroupResult {
     envelopes: Vec<Arc<Envelope>>,
-    catalog: Catalog,
+    catalog: ClusterCatalog,
 }
 
 impl Group {
@@ -195,15 +198,19 @@ impl Group {
     }
 
     /// Stores the whole envelopes and the resulting catalog, so that the state machine need not compute them again.
-    pub(crate) fn with_result(self, envelopes: Vec<Arc<Envelope>>, catalog: Catalog) -> Self {
+    pub(crate) fn with_result(
+        self,
+        envelopes: Vec<Arc<Envelope>>,
+        catalog: ClusterCatalog,
+    ) -> Self {
         *lock(&self.result) = Some(GroupResult { envelopes, catalog });
         self
     }
 
-    /// Applies the envelopes to the root catalog, and returns them with whole objects.
+    /// Applies the envelopes to the catalog, and returns them with whole objects.
     pub(crate) fn apply_to(
         &self,
-        catalog: &mut Catalog,
+        catalog: &mut ClusterCatalog,
     ) -> Result<Vec<Arc<Envelope>>, DecodeError> {
         let after = Revision(catalog.revision().0 + self.records.len() as u64);
         let known = lock(&self.result).take();

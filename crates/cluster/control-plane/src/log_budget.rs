@@ -1,6 +1,6 @@
 //! Limits the bytes that a project adds to the log in a day, because every node keeps them for ever.
 
-use tandem_catalog::{Catalog, DailyWrites, Envelope, Event, KeyEvent, Refusal};
+use tandem_catalog::{ClusterCatalog, DailyWrites, Envelope, Event, KeyEvent, Refusal};
 use tandem_disk::Space;
 use tandem_model::{ProjectId, Timestamp};
 use tandem_pools::{BudgetKind, BudgetLimit, ProjectBudget};
@@ -23,7 +23,7 @@ pub(crate) struct LogBudget {
 impl LogBudget {
     /// Without `space`, only the project's limit applies.
     pub(crate) fn new(
-        cluster: &Catalog,
+        cluster: &ClusterCatalog,
         project: ProjectId,
         now: Timestamp,
         space: Option<Space>,
@@ -107,7 +107,7 @@ mod tests {
             total_bytes: 500 << 20,
         };
         LogBudget::new(
-            &Catalog::default(),
+            &ClusterCatalog::default(),
             ProjectId::from_random(1),
             Timestamp::default(),
             Some(space),

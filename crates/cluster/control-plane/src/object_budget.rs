@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, DailyWrites, Envelope, Event, Refusal};
+use tandem_catalog::{ClusterCatalog, DailyWrites, Envelope, Event, ProjectCatalog, Refusal};
 use tandem_consensus::encoded_len;
 use tandem_pools::{BudgetKind, ProjectBudget};
 
@@ -22,8 +22,12 @@ struct Measurement {
 
 impl ObjectBudget {
     /// Rejects an envelope that makes the objects larger than their limit, unless they were at least as large before.
-    pub(crate) fn check(&mut self, cluster: &Catalog, envelope: &Envelope) -> Result<(), Refusal> {
-        let own = cluster.of_project(envelope.actor.project);
+    pub(crate) fn check(
+        &mut self,
+        cluster: &ClusterCatalog,
+        envelope: &Envelope,
+    ) -> Result<(), Refusal> {
+        let own = cluster.view_or_closed(envelope.actor.project);
         let limits = own.project().map(|project| &project.spec.limits);
         let budget = ProjectBudget::new(BudgetKind::Objects, limits);
         let limit = budget.max_bytes();
@@ -69,7 +73,7 @@ impl ObjectBudget {
     }
 }
 
-fn object_bytes(catalog: &Catalog) -> u64 {
+fn object_bytes(catalog: &ProjectCatalog) -> u64 {
     catalog
         .objects()
         .map(Event::created)

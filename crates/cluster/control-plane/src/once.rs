@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use sha2::{Digest, Sha256};
 use tandem_catalog::{
-    Actor, Catalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
+    Actor, ClusterCatalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
     ProjectCommand, ProjectEvent, RoutingRuleUpdate, decide,
 };
 use tandem_model::{
@@ -252,7 +252,7 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
     };
     // Deciding the command gives the object in the form in which it is stored. The catalog is empty, because in the
     // real one the object would conflict with its recorded self.
-    let Ok(envelope) = decide(&Catalog::default(), create, facts) else {
+    let Ok(envelope) = decide(&ClusterCatalog::default(), create, facts) else {
         // For example, the command keeps the old password, which the empty catalog does not have. Nothing can be
         // compared.
         return true;

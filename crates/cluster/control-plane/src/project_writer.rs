@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use tandem_catalog::{Catalog, Envelope, check_across_projects};
+use tandem_catalog::{ClusterCatalog, Envelope, check_across_projects};
 use tandem_consensus::{Consensus, NotApplied, Recorded, SubmitError, Unknown};
 use tandem_disk::Space;
 use tandem_model::{EventId, ProjectId, Revision};
@@ -39,15 +39,15 @@ type Outcome = Result<Recorded, SubmitError<Undecidable>>;
 pub(crate) struct Submission {
     pub(crate) event_id: EventId,
     pub(crate) expected_revision: Option<Revision>,
-    /// Decides the command against a root catalog, and changes nothing.
-    pub(crate) decide: Box<dyn Fn(&Catalog) -> Decision + Send + Sync>,
+    /// Decides the command against a catalog, and changes nothing.
+    pub(crate) decide: Box<dyn Fn(&ClusterCatalog) -> Decision + Send + Sync>,
     /// Whether the log has taken a decision. It takes none for an event id that it knows.
     pub(crate) is_decided: AtomicBool,
 }
 
 impl Submission {
     /// Decides the command on the log's own task.
-    pub(crate) fn decide_in_log(&self, cluster: &Catalog) -> Decision {
+    pub(crate) fn decide_in_log(&self, cluster: &ClusterCatalog) -> Decision {
         self.is_decided.store(true, Ordering::Relaxed);
         (self.decide)(cluster)
     }
@@ -77,7 +77,7 @@ impl ProjectWriter {
     }
 
     /// The project's budget now, with this node's disk.
-    pub(crate) fn log_budget(&self, cluster: &Catalog) -> LogBudget {
+    pub(crate) fn log_budget(&self, cluster: &ClusterCatalog) -> LogBudget {
         // If the disk has failed, the write itself reports that.
         let space = Space::measure(&self.dir).ok();
         LogBudget::new(cluster, self.project, tandem_telemetry::now(), space)
@@ -88,7 +88,7 @@ impl ProjectWriter {
         let turn = Arc::clone(&self.unprepared_turn).lock_owned().await;
         let writer = self.clone();
         let event_id = submission.event_id.clone();
-        let decide = move |cluster: &Catalog| -> Decision {
+        let decide = move |cluster: &ClusterCatalog| -> Decision {
             let envelope = submission.decide_in_log(cluster)?;
             writer.log_budget(cluster).check(&envelope)?;
             drop(turn);
@@ -113,7 +113,7 @@ impl ProjectWriter {
 
             let is_slow = prepared.is_slow;
             let (outdated, newer) = oneshot::channel();
-            let confirm = move |cluster: &Catalog| prepared.confirm(cluster, outdated);
+            let confirm = move |cluster: &ClusterCatalog| prepared.confirm(cluster, outdated);
             let mut recording = pin!(
                 self.consensus
                     .submit_once(submission.event_id.clone(), confirm)
@@ -139,7 +139,7 @@ impl ProjectWriter {
     fn prepare(
         &self,
         submission: Arc<Submission>,
-        base: Arc<Catalog>,
+        base: Arc<ClusterCatalog>,
         objects: &mut ObjectBudget,
     ) -> Prepared {
         let begun = Instant::now();
@@ -162,15 +162,19 @@ impl ProjectWriter {
 struct Prepared {
     project: ProjectId,
     submission: Arc<Submission>,
-    /// The root catalog on which it was taken.
-    base: Arc<Catalog>,
+    /// The catalog on which it was taken.
+    base: Arc<ClusterCatalog>,
     decision: Decision,
     is_slow: bool,
 }
 
 impl Prepared {
     /// Runs on the log's task. If the decision is outdated, `outdated` gets the catalog for the next attempt.
-    fn confirm(self, cluster: &Catalog, outdated: oneshot::Sender<Arc<Catalog>>) -> Decision {
+    fn confirm(
+        self,
+        cluster: &ClusterCatalog,
+        outdated: oneshot::Sender<Arc<ClusterCatalog>>,
+    ) -> Decision {
         if !self.holds_for(cluster) {
             // The requester may have disconnected.
             let _ = outdated.send(Arc::new(cluster.clone()));
@@ -182,7 +186,7 @@ impl Prepared {
         Ok(envelope)
     }
 
-    fn holds_for(&self, cluster: &Catalog) -> bool {
+    fn holds_for(&self, cluster: &ClusterCatalog) -> bool {
         // A client may have read a revision at a node that applied it before this one did.
         let later_revisions = self.base.revision().next()..=cluster.revision();
         let was_behind = self

@@ -7,7 +7,8 @@
 use std::borrow::Cow;
 
 use tandem_catalog::{
-    Catalog, Command, Envelope, Event, Facts, Refusal, Resealing, SecretKind, decide,
+    ClusterCatalog, Command, Envelope, Event, Facts, ProjectCatalog, Refusal, Resealing, Rotations,
+    SecretKind, decide,
 };
 use tandem_consensus::NotApplied;
 
@@ -22,16 +23,20 @@ pub(crate) enum Undecidable {
     NotApplied(NotApplied),
 }
 
-/// As [`decide`]. The key is that of `root`, which may have a rotation that this node has not applied yet.
+/// As [`decide`]. The key is that of `cluster`, which may have a rotation that this node has not applied yet.
 pub(crate) fn decide_sealed(
     vault: &Vault,
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     command: &Command,
     facts: Facts,
 ) -> Result<Envelope, Undecidable> {
-    let catalog = &cluster.of_project(facts.actor.project);
-    let mut envelope = decide(cluster, &resealed(vault, catalog, command), facts)?;
-    let mut rotations = catalog.rotations().clone();
+    let catalog = &cluster.view_or_closed(facts.actor.project);
+    let mut envelope = decide(
+        cluster,
+        &resealed(vault, cluster.rotations(), catalog, command),
+        facts,
+    )?;
+    let mut rotations = cluster.rotations().clone();
     for event in &envelope.events {
         if let Event::Vault(event) = event {
             rotations.fold(event);
@@ -41,7 +46,7 @@ pub(crate) fn decide_sealed(
         return Ok(envelope);
     };
     match vault.ring().lineage(&rotations) {
-        Some(lineage) => Resealing::new(catalog, &lineage).events(&mut envelope.events),
+        Some(lineage) => Resealing::new(catalog, &lineage).events(cluster, &mut envelope.events),
         None if envelope.events.iter().any(needs_key) => {
             return Err(Undecidable::NotApplied(NotApplied::VaultKeyMissing { key }));
         }
@@ -50,14 +55,17 @@ pub(crate) fn decide_sealed(
     Ok(envelope)
 }
 
-/// The command with its secrets resealed by the catalog's key, so that they can be compared with the stored ones.
+/// The command with its secrets resealed by the last key of `rotations`, so that they can be compared with the stored ones.
 pub(crate) fn resealed<'a>(
     vault: &Vault,
-    catalog: &Catalog,
+    rotations: &Rotations,
+    catalog: &ProjectCatalog,
     command: &'a Command,
 ) -> Cow<'a, Command> {
     let mut command = Cow::Borrowed(command);
-    vault.resealing(catalog, |resealing| resealing.command(command.to_mut()));
+    vault.resealing(rotations, catalog, |resealing| {
+        resealing.command(command.to_mut())
+    });
     command
 }
 

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use arc_swap::{ArcSwap, Guard};
 use futures::future::BoxFuture;
 use tandem_call_log::CallLog;
-use tandem_catalog::{ApiKeys, Catalog, Envelope, Event};
+use tandem_catalog::{ApiKeys, ClusterCatalog, Envelope, Event};
 use tandem_consensus::Observer;
-use tandem_dispatch::{CallsWithoutTrunk, ClusterRouting, Matcher, Routing};
+use tandem_dispatch::{CallsWithoutTrunk, ClusterRouting, Matcher};
 use tandem_model::{ProjectId, ProjectLimits, Revision, VaultKeyId};
 use tokio::sync::watch;
 
@@ -84,11 +84,13 @@ impl View {
         Some(known.map(|known| known.spec.limits).unwrap_or_default())
     }
 
-    fn publish(&self, matcher: Matcher, catalog: &Arc<Catalog>) {
+    fn publish(&self, matcher: Matcher, catalog: &Arc<ClusterCatalog>) {
         let matcher = Arc::new(matcher);
-        let routing = Routing::new(Arc::clone(catalog), Arc::clone(&matcher));
-        self.routing
-            .store(Arc::new(self.routing.load().updated(routing)));
+        let routing = self
+            .routing
+            .load()
+            .updated(Arc::clone(catalog), Arc::clone(&matcher));
+        self.routing.store(Arc::new(routing));
         self.matcher.store(matcher);
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
         let has_webhooks = catalog
@@ -102,19 +104,25 @@ impl View {
         let revision = catalog.revision();
         // After the matcher, so that a client that has waited for this revision finds calls routed by it.
         self.revision.send_replace(revision);
-        self.metrics.recorded(revision, catalog.object_count());
+        self.metrics
+            .recorded(revision, catalog.default_project().object_count());
     }
 }
 
 impl Observer for View {
-    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<Catalog>) {
+    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<ClusterCatalog>) {
         // The copy is cheap, because the matcher's maps share their unchanged parts.
         let mut matcher = Matcher::clone(&self.matcher.load());
         let mut events = envelopes.iter().flat_map(|(_, envelope)| &envelope.events);
         if events.any(|event| matches!(event, Event::Vault(_))) {
             self.vault.holder().follow(catalog);
             // Events of the vault have only secrets, so the changed trunks and rules come from the catalog.
-            let changes = self.routing.load().catalog().inbound_changes_to(catalog);
+            let changes = self
+                .routing
+                .load()
+                .catalog()
+                .default_project()
+                .inbound_changes_to(catalog.default_project());
             matcher.apply(catalog.revision(), &changes);
         } else {
             for (revision, envelope) in envelopes {
@@ -123,15 +131,16 @@ impl Observer for View {
                 matcher.apply(*revision, if is_own { &envelope.events } else { &[] });
             }
         }
-        matcher.share_catalog(catalog);
+        matcher.share_catalog(catalog.default_project());
         self.publish(matcher, catalog);
     }
 
-    fn installed(&self, catalog: &Arc<Catalog>) {
+    fn installed(&self, catalog: &Arc<ClusterCatalog>) {
         self.vault.holder().follow(catalog);
         // This setting comes from the node's configuration and not from the catalog, so it must be carried over.
         let setting = self.matcher.load().calls_without_trunk();
-        let matcher = Matcher::from_catalog(catalog).with_calls_without_trunk(setting);
+        let matcher =
+            Matcher::from_catalog(catalog.default_project()).with_calls_without_trunk(setting);
         self.publish(matcher, catalog);
     }
 

@@ -53,7 +53,7 @@ impl AuthorityService {
         if let Some(command) = command {
             self.commands.execute(context, command).await?;
         }
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let newest = catalog.trust().authorities().newest();
         let response = wire::RotateAuthorityResponse {
             authority: newest.map(|newest| newest.id.short()).unwrap_or_default(),
@@ -82,7 +82,7 @@ impl AuthorityService {
 
     /// A rotation has ended only when the members that answer have applied its last step, and refuse old certificates.
     fn rotation(&self, members: &[wire::ClusterMember]) -> &'static str {
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let authorities = catalog.trust().authorities();
         if let Some(rotation) = authorities.rotation() {
             return step(rotation);

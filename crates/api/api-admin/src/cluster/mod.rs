@@ -174,7 +174,7 @@ impl ClusterService {
                         .with("reason", "last-copy")
                 })?;
         }
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let enrolment = catalog.joining().enrolment(node);
         // A gateway that was removed for its absence is no member, but could return with its token.
         let may_return = enrolment.is_some_and(|one| !one.has_joined());

@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use futures::StreamExt as _;
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_dispatch::destinations::{
     ChosenBy, DestinationPolicy, OperatorCarriers, Restriction, first_hops, socket_address,
 };
@@ -23,7 +23,7 @@ type AddressesByName = BTreeMap<String, Vec<IpAddr>>;
 
 /// Applies the check of destinations to stored trunks.
 pub(super) struct RestrictedTrunks<'a> {
-    cluster: &'a Catalog,
+    cluster: &'a ClusterCatalog,
     networks: &'a RefusedNetworks,
     carriers: OperatorCarriers,
     resolved: AddressesByName,
@@ -31,8 +31,11 @@ pub(super) struct RestrictedTrunks<'a> {
 
 impl<'a> RestrictedTrunks<'a> {
     /// Looks up the names in unguarded trunks. The gateways check those of all other trunks.
-    pub(super) async fn look_up(cluster: &'a Catalog, networks: &'a RefusedNetworks) -> Self {
-        let carriers = OperatorCarriers::new(cluster);
+    pub(super) async fn look_up(
+        cluster: &'a ClusterCatalog,
+        networks: &'a RefusedNetworks,
+    ) -> Self {
+        let carriers = OperatorCarriers::new(cluster.default_project());
         let resolved = resolve(hosts(cluster, &carriers)).await;
         Self {
             cluster,
@@ -43,7 +46,7 @@ impl<'a> RestrictedTrunks<'a> {
     }
 
     /// A text for each such trunk of a project.
-    pub(super) fn problems(&self, catalog: &Catalog) -> impl Iterator<Item = String> {
+    pub(super) fn problems(&self, catalog: &ProjectCatalog) -> impl Iterator<Item = String> {
         catalog.outbound_trunks().filter_map(move |trunk| {
             first_hops(&trunk.spec).find_map(|hop| self.problem(catalog.project_id(), trunk, &hop))
         })
@@ -91,11 +94,11 @@ impl<'a> RestrictedTrunks<'a> {
 }
 
 /// The hosts of the carriers, and then those of the unguarded trunks. Empty if there are no such trunks.
-fn hosts(cluster: &Catalog, carriers: &OperatorCarriers) -> Vec<String> {
+fn hosts(cluster: &ClusterCatalog, carriers: &OperatorCarriers) -> Vec<String> {
     let unguarded: BTreeSet<String> = cluster
         .of_each_project()
         .skip(1)
-        .flat_map(Catalog::outbound_trunks)
+        .flat_map(ProjectCatalog::outbound_trunks)
         .filter(|trunk| !trunk.is_guarded)
         .flat_map(|trunk| first_hops(&trunk.spec))
         .map(|hop| hop.host)

@@ -11,7 +11,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::warnings::{KnownWorkers, Warnings, project_option};
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
-use tandem_catalog::{Catalog, Object};
+use tandem_catalog::{ClusterCatalog, Object, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ApiKeyId, InboundTrunkSpec, ProjectId, ProjectScope, Role};
 use tandem_sip_proto::RefusedNetworks;
@@ -70,7 +70,7 @@ impl DiagnosisService {
         _: DiagnoseRequest,
     ) -> Outcome<DiagnoseResponse> {
         context.caller.check(Grant::SipRead)?;
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let mut response = self.node.describe();
         response.all_projects = context.caller.is_operator() && !catalog.projects().is_empty();
         let projects = if response.all_projects {
@@ -104,7 +104,7 @@ impl DiagnosisService {
         &self,
         projects: ProjectScope,
     ) -> Result<Vec<(ProjectId, Finding)>, ApiError> {
-        let cluster = self.plane.catalog();
+        let cluster = self.plane.cluster_catalog();
         let restricted = if projects == ProjectScope::All && !cluster.projects().is_empty() {
             self.restricted_trunks(&cluster).await
         } else {
@@ -116,7 +116,10 @@ impl DiagnosisService {
         .await
     }
 
-    async fn restricted_trunks(&self, cluster: &Catalog) -> BTreeMap<ProjectId, Vec<Finding>> {
+    async fn restricted_trunks(
+        &self,
+        cluster: &ClusterCatalog,
+    ) -> BTreeMap<ProjectId, Vec<Finding>> {
         let restricted = RestrictedTrunks::look_up(cluster, &self.networks).await;
         cluster
             .of_each_project()
@@ -129,7 +132,7 @@ impl DiagnosisService {
     }
 
     /// The findings about the settings of one project.
-    fn findings_in(&self, catalog: &Catalog) -> Vec<Finding> {
+    fn findings_in(&self, catalog: &ProjectCatalog) -> Vec<Finding> {
         let of_project = catalog
             .project()
             .and_then(|project| self.warnings.about_project(project));
@@ -143,7 +146,7 @@ impl DiagnosisService {
     /// `restricted` has the findings about the projects' destinations.
     fn findings_of_projects(
         &self,
-        cluster: &Catalog,
+        cluster: &ClusterCatalog,
         projects: ProjectScope,
         mut restricted: BTreeMap<ProjectId, Vec<Finding>>,
     ) -> Vec<(ProjectId, Finding)> {
@@ -172,7 +175,7 @@ impl DiagnosisService {
         all
     }
 
-    fn broken_objects(&self, catalog: &Catalog) -> Vec<Finding> {
+    fn broken_objects(&self, catalog: &ProjectCatalog) -> Vec<Finding> {
         let mut by_subject = BTreeMap::<&str, Vec<String>>::new();
         for object in catalog.objects() {
             let (subject, noun) = match object {
@@ -197,7 +200,7 @@ impl DiagnosisService {
     }
 
     /// The keys that can change the routing, although their secret is at an application.
-    fn overpowered_keys(&self, catalog: &Catalog) -> impl Iterator<Item = String> {
+    fn overpowered_keys(&self, catalog: &ClusterCatalog) -> impl Iterator<Item = String> {
         let of_workers = self
             .workers
             .as_ref()
@@ -235,7 +238,7 @@ fn findings(subject: &str, texts: impl Iterator<Item = String>) -> impl Iterator
 }
 
 /// The beginning of a finding that names its project; empty for the default one.
-pub(crate) fn project_prefix(cluster: &Catalog, id: ProjectId) -> String {
+pub(crate) fn project_prefix(cluster: &ClusterCatalog, id: ProjectId) -> String {
     match cluster
         .projects()
         .get(id)
@@ -248,7 +251,7 @@ pub(crate) fn project_prefix(cluster: &Catalog, id: ProjectId) -> String {
 }
 
 /// Calls over a lent trunk must show a reserved number.
-fn missing_caller_id(catalog: &Catalog) -> Option<String> {
+fn missing_caller_id(catalog: &ProjectCatalog) -> Option<String> {
     let project = catalog
         .project()
         .filter(|project| project.spec.numbers.is_empty())?;
@@ -259,7 +262,7 @@ fn missing_caller_id(catalog: &Catalog) -> Option<String> {
     ))
 }
 
-fn open_trunks(catalog: &Catalog) -> impl Iterator<Item = String> {
+fn open_trunks(catalog: &ProjectCatalog) -> impl Iterator<Item = String> {
     catalog.inbound_trunks().filter(|trunk| admits_everybody(&trunk.spec)).map(move |trunk| {
         format!(
             "trunk {0} admits calls from every address without a password: name the carrier with \

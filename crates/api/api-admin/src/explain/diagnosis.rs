@@ -5,7 +5,7 @@
 //! function for the call's reason.
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::explain::{label, list, quoted};
 use tandem_dispatch::merged_media;
 use tandem_model::{
@@ -32,7 +32,11 @@ pub(super) struct Diagnosis<'a> {
 type Finding = (String, Option<String>);
 
 impl<'a> Diagnosis<'a> {
-    pub(super) fn new(record: &'a CallRecord, catalog: &'a Catalog, evidence: Evidence) -> Self {
+    pub(super) fn new(
+        record: &'a CallRecord,
+        catalog: &'a ProjectCatalog,
+        evidence: Evidence,
+    ) -> Self {
         let verdict = record.verdict.as_ref();
         let trunk = verdict.and_then(|verdict| verdict.trunk.as_ref());
         let rule = verdict.and_then(|verdict| verdict.rule.as_ref());

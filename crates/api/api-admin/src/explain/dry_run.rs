@@ -84,7 +84,7 @@ impl ExplainService {
         if !self.covers_all_projects(caller) {
             return Ok(Target::new(own));
         }
-        let cluster = self.plane.cluster_routing().updated(own);
+        let cluster = self.plane.cluster_routing().with_default_project(&own);
         let uris = RequestUris::from_request_uri(&request.request_uri);
         if !request.account.is_empty() {
             let projects = cluster.catalog().projects();
@@ -102,8 +102,8 @@ impl ExplainService {
         })
     }
 
-    /// Gives another project its trunks and rules of a past revision. Each project has its own history, so the default
-    /// project's past catalog still has the present objects of the others.
+    /// Gives another project its trunks and rules of a past revision. Each project has its own history, so the
+    /// default project's past leaves the objects of the others as they are now.
     async fn rewound(&self, target: Target, revision: Revision) -> Result<Target, ApiError> {
         let project = target.routing.catalog().project_id();
         if project == self.plane.project() {

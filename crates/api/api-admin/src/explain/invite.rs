@@ -4,7 +4,7 @@
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::parties::{OutboundCall, Parties};
 use tandem_dispatch::route_sets::{called_number, trunks_of};
 use tandem_model::{
@@ -44,7 +44,7 @@ impl ExplainService {
 /// Turns a request for a route set into one for its preferred trunk. Any other request stays as it is.
 fn replace_route_set(
     request: &mut wire::ExplainInviteRequest,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Result<(), ApiError> {
     let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
     let Some(set) = id.and_then(|id| catalog.route_set(&id)) else {

@@ -158,7 +158,7 @@ impl ExplainService {
                 let evidence = Evidence::of(trace);
                 Diagnosis::new(&record, routing.catalog(), evidence).amend(&mut answer);
             }
-            let oldest = this.plane.catalog().compaction().cut.revision;
+            let oldest = this.plane.cluster_catalog().compaction().cut.revision;
             if revision.is_some_and(|revision| revision < oldest) {
                 answer.cause += &format!(
                     " The trunks and rules of that time are unknown, \

@@ -6,6 +6,7 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
@@ -16,6 +17,7 @@ use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Answer, ApiError, Outcome};
 use tandem_api_calls::call_to_wire::time;
 use tandem_call_store::StoredCall;
+use tandem_dispatch::ClusterRouting;
 use tandem_dispatch::Routing;
 use tandem_model::{ProjectId, Revision};
 use tandem_wire::admin as wire;
@@ -97,12 +99,13 @@ impl ExplainService {
     /// The routing of each project that has one of these calls, if the requester's project has the routing `own`.
     fn routing_by_project(
         &self,
+        cluster: &ClusterRouting,
         own: &Routing,
         calls: &[StoredCall],
     ) -> BTreeMap<ProjectId, Routing> {
         let mut found = BTreeMap::from([(self.plane.project(), own.clone())]);
         if self.plane.project().is_default() {
-            let cluster = self.plane.cluster_routing().updated(own.clone());
+            let cluster = cluster.with_default_project(own);
             for project in calls.iter().map(|call| call.record.id.project()) {
                 found
                     .entry(project)
@@ -124,8 +127,10 @@ impl ExplainService {
             revision: catalog.revision().0,
             ..wire::WhatIfResponse::default()
         };
-        let before = self.routing_by_project(before, &records);
-        let after = self.routing_by_project(after, &records);
+        // Read once, so that a project's change in between does not count as an effect of the draft.
+        let cluster = Arc::clone(&self.plane.cluster_routing());
+        let before = self.routing_by_project(&cluster, before, &records);
+        let after = self.routing_by_project(&cluster, after, &records);
         for StoredCall {
             record, node_id, ..
         } in records

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_health::{Check, Problem, Severity};
 use tandem_model::DispatchRuleId;
 use tandem_wire::admin as wire;
@@ -32,7 +32,7 @@ const CHECKS_OF_CUSTOMERS: [Check; 6] = [
 /// `catalog` is that of the problem's project.
 pub(super) fn problem(
     problem: Problem,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     node_ids: &[u64],
 ) -> wire::HealthProblem {
     let check = problem.check;
@@ -63,7 +63,7 @@ pub(super) fn name_project(problem: &mut wire::HealthProblem, prefix: &str) {
 }
 
 /// Names a rule or trunk, as in `rule menu (ivr.example.com)`. One that is deleted or has no name keeps its id.
-fn object(catalog: &Catalog, id: &str) -> String {
+fn object(catalog: &ProjectCatalog, id: &str) -> String {
     let or_id = |name: String| if name.is_empty() { id.to_owned() } else { name };
     let rule = DispatchRuleId::try_new(id)
         .ok()
@@ -204,7 +204,7 @@ mod tests {
             count: 2,
             ..Problem::new(check, text)
         };
-        problem(occurrence, &Catalog::default(), &[node])
+        problem(occurrence, &ProjectCatalog::default(), &[node])
     }
 
     #[test]

@@ -1,13 +1,12 @@
 //! Judges the outbound trunks that this node monitors or calls over.
 
 use tandem_call_log::trunks::{RegistrationStage, TargetHealth, TrunkState};
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_health::{Check, Problem};
 use tandem_model::TrunkId;
 use tandem_outbound::Outbound;
 
-/// `root` is the catalog that has all projects.
-pub(super) fn failing(outbound: &Outbound, cluster: &Catalog) -> Vec<Problem> {
+pub(super) fn failing(outbound: &Outbound, cluster: &ClusterCatalog) -> Vec<Problem> {
     let problem = |trunk: &TrunkId, text: String| Problem {
         source: trunk.to_string(),
         ..Problem::new(Check::TrunkDown, text)

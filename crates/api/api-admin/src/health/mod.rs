@@ -143,7 +143,10 @@ impl HealthChecks {
         problems.extend(members::local(status));
         // That is the same obstacle, which has lasted for longer.
         problems.retain(|problem| !is_refusing || problem.check != Check::WritesPaused);
-        problems.extend(carriers::failing(&self.outbound, &self.plane.catalog()));
+        problems.extend(carriers::failing(
+            &self.outbound,
+            &self.plane.cluster_catalog(),
+        ));
         let findings = self.diagnosis.node_findings().into_iter();
         problems.extend(findings.map(|finding| to_problem(ProjectId::DEFAULT, finding)));
         problems
@@ -177,7 +180,7 @@ impl HealthChecks {
         problems: Vec<Problem>,
         node_ids: &[u64],
     ) -> Vec<wire::HealthProblem> {
-        let cluster = self.plane.catalog();
+        let cluster = self.plane.cluster_catalog();
         problems
             .into_iter()
             .filter_map(|problem| audience.view_of(problem))

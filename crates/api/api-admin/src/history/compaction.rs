@@ -82,7 +82,7 @@ impl CompactionService {
     }
 
     fn recorded_cut(&self) -> Cut {
-        self.plane.catalog().compaction().cut
+        self.plane.cluster_catalog().compaction().cut
     }
 
     async fn wait_for_running_nodes(&self) {

@@ -54,11 +54,14 @@ impl HistoryService {
         context: &Context,
         mut rollback: Rollback,
     ) -> Result<wire::RollbackResponse, ApiError> {
-        let catalog = self.plane.catalog();
+        let cluster = self.plane.cluster_catalog();
+        let catalog = cluster.view_or_closed(self.plane.project()).redacted();
         check_expected(&catalog, context.expected_revision)?;
         self.plane
             .vault()
-            .resealing(&catalog, |resealing| resealing.rollback(&mut rollback));
+            .resealing(cluster.rotations(), &catalog, |resealing| {
+                resealing.rollback(&mut rollback)
+            });
         let plan = rollback.plan(&catalog, tandem_telemetry::now())?;
         check_change(&self.plane.routing(), &catalog, &plan.events)?;
         context.warnings.add(

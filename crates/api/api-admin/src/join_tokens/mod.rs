@@ -92,7 +92,7 @@ impl JoinTokenService {
         request: wire::ListJoinTokensRequest,
     ) -> Outcome<wire::ListJoinTokensResponse> {
         context.caller.check(Grant::Operate)?;
-        let catalog = self.membership.nodes.plane().catalog();
+        let catalog = self.membership.nodes.plane().cluster_catalog();
         let size = PageSize::WHOLE.of(request.limit);
         let paging = Paging::read(context, size, &request.page_token)?;
         let tokens = catalog.joining().tokens().map(|token| self.info(token));
@@ -114,7 +114,7 @@ impl JoinTokenService {
             .map_err(|error| ApiError::invalid(format!("id: {error}")).with("field", "id"))?;
         let command = Command::Joining(JoinCommand::RevokeToken(id.clone()));
         let receipt = self.commands.execute(context, command).await?;
-        let catalog = self.membership.nodes.plane().catalog();
+        let catalog = self.membership.nodes.plane().cluster_catalog();
         let token = catalog.joining().token(&id).map(|token| self.info(token));
         Ok(Answer::at(receipt.revision, token.unwrap_or_default()))
     }

@@ -12,9 +12,11 @@ use std::collections::hash_map::Entry;
 
 use tandem_api_base::commands::targets;
 use tandem_api_base::{ApiError, Handles};
-use tandem_catalog::{Catalog, Draft, Object, ObjectId, Plan, Problem, Refusal, plan};
+use tandem_catalog::{
+    ClusterCatalog, Draft, Object, ObjectId, Plan, Problem, ProjectCatalog, Refusal, plan,
+};
 use tandem_control_plane::{ControlPlane, Vault};
-use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, ProjectId, TrunkId, attribute};
+use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId, attribute};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::now;
 use tandem_wire::admin as wire;
@@ -47,9 +49,9 @@ impl DraftPlanner {
     /// As [`Self::plan_draft`].
     pub(crate) fn drafted_catalog(
         &self,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         draft: wire::Draft,
-    ) -> Result<Catalog, ApiError> {
+    ) -> Result<ProjectCatalog, ApiError> {
         Ok(self.plan_draft(catalog, draft)?.1.catalog)
     }
 
@@ -59,10 +61,10 @@ impl DraftPlanner {
     /// `invalid_argument` with the problems of the draft.
     pub(crate) fn plan_draft(
         &self,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
         message: wire::Draft,
     ) -> Result<(Draft, Plan), ApiError> {
-        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
+        let cluster = self.plane.cluster_catalog();
         let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog, &cluster);
         reader.plan(message).map_err(problems::error)
     }
@@ -74,12 +76,12 @@ pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
     // Any key will do, because nothing that is sealed here is stored.
     let vault = Vault::from_key(rand::random());
     let refused = RefusedNetworks::default();
-    let catalog = Catalog::default();
+    let cluster = ClusterCatalog::default();
     let draft = wire::Draft {
         objects,
         prune: false,
     };
-    DraftReader::new(&vault, &refused, &catalog, &catalog)
+    DraftReader::new(&vault, &refused, cluster.default_project(), &cluster)
         .plan(draft)
         .err()
         .unwrap_or_default()
@@ -88,9 +90,9 @@ pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
 struct DraftReader<'a> {
     vault: &'a Vault,
     refused: &'a RefusedNetworks,
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     /// Only for the ids that other projects have taken.
-    cluster: &'a Catalog,
+    cluster: &'a ClusterCatalog,
     /// The position of each object in the request.
     positions: HashMap<ObjectId, usize>,
     problems: Vec<wire::Problem>,
@@ -100,8 +102,8 @@ impl<'a> DraftReader<'a> {
     fn new(
         vault: &'a Vault,
         refused: &'a RefusedNetworks,
-        catalog: &'a Catalog,
-        cluster: &'a Catalog,
+        catalog: &'a ProjectCatalog,
+        cluster: &'a ClusterCatalog,
     ) -> Self {
         Self {
             vault,

@@ -8,7 +8,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use ring::digest::{SHA256, digest};
 use tandem_api_base::ApiError;
-use tandem_catalog::{Accounts, Catalog, Object, ObjectId};
+use tandem_catalog::{Accounts, ClusterCatalog, Object, ObjectId};
 use tandem_model::{
     AccountId, DispatchRuleId, IdSuffix, ProjectId, RouteSet, TrunkId, WebhookId, WebhookUrl,
 };
@@ -96,7 +96,7 @@ impl Names {
         &self,
         kind: &Kind,
         accounts: &Accounts,
-        cluster: &Catalog,
+        cluster: &ClusterCatalog,
     ) -> Result<ObjectId, ApiError> {
         let id = |own: &str, name: &str, prefix: &str| match own {
             "" => self.id_for_name(Section::of(kind), name, prefix),

@@ -1,7 +1,7 @@
 //! Decides to which group a row of statistics belongs, and names the groups.
 
 use tandem_call_store::Dimension;
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{DispatchRuleId, ProjectId, TrunkId};
 
 /// The field `by` of a request.
@@ -32,7 +32,12 @@ impl Grouping {
     }
 
     /// The group of a project's row with this key. `catalog` is that of the request.
-    pub(super) fn group_id(self, catalog: &Catalog, project: ProjectId, key: &str) -> GroupId {
+    pub(super) fn group_id(
+        self,
+        catalog: &ProjectCatalog,
+        project: ProjectId,
+        key: &str,
+    ) -> GroupId {
         let Self::Dimension(dimension) = self else {
             return GroupId {
                 key: project.to_string(),
@@ -56,7 +61,7 @@ impl Grouping {
     }
 
     /// The name of a group's project, trunk or rule, if that still exists. `catalog` is that of the group's project.
-    pub(super) fn name(self, catalog: &Catalog, key: &str) -> Option<String> {
+    pub(super) fn name(self, catalog: &ProjectCatalog, key: &str) -> Option<String> {
         match self {
             Self::Project => Some(catalog.project()?.spec.name.to_string()),
             Self::Dimension(Dimension::Trunk) => trunk_name(catalog, key),
@@ -69,7 +74,7 @@ impl Grouping {
     }
 
     /// The present application of a group's rule. `None` for other groups.
-    pub(super) fn application(self, catalog: &Catalog, key: &str) -> Option<String> {
+    pub(super) fn application(self, catalog: &ProjectCatalog, key: &str) -> Option<String> {
         if self != Self::Dimension(Dimension::Rule) {
             return None;
         }
@@ -79,7 +84,7 @@ impl Grouping {
 }
 
 /// `None` if the catalog has no trunk with this id.
-pub(crate) fn trunk_name(catalog: &Catalog, id: &str) -> Option<String> {
+pub(crate) fn trunk_name(catalog: &ProjectCatalog, id: &str) -> Option<String> {
     let id = TrunkId::try_new(id).ok()?;
     catalog
         .inbound_trunk(&id)

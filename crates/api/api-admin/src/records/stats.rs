@@ -12,7 +12,7 @@ use tandem_api_base::context::Context;
 use tandem_api_base::projects::read_scope;
 use tandem_api_base::{ApiError, Handles, Outcome};
 use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
-use tandem_catalog::Catalog;
+use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Blame, ProjectId, ProjectScope};
 use tandem_replicas::ReplicaTracker;
@@ -52,7 +52,7 @@ impl StatsService {
         let by = grouping(&request)?;
         let period = period(&request)?;
         let catalog = self.plane.catalog();
-        let scopes = Scopes::new(&context.caller, &catalog, &request, by)?;
+        let scopes = Scopes::new(&context.caller, &self.plane.customers(), &request, by)?;
         // The rows of `Dimension::All` cannot be filtered by trunk, so the total of one trunk is read from those of
         // `Dimension::Trunk`.
         let whole = if request.trunk_id.is_empty() {
@@ -170,11 +170,11 @@ impl Scopes {
     /// The operator's trunks count the calls of all projects even without `all_projects`, because the carrier does too.
     fn new(
         caller: &Caller,
-        catalog: &Catalog,
+        customers: &Projects,
         request: &wire::GetCallStatsRequest,
         by: Option<Grouping>,
     ) -> Result<Self, ApiError> {
-        let is_lender = caller.is_operator() && !catalog.projects().is_empty();
+        let is_lender = caller.is_operator() && !customers.is_empty();
         let total_has_all = request.all_projects
             || by == Some(Grouping::Project)
             || (is_lender && !request.trunk_id.is_empty());
@@ -187,7 +187,11 @@ impl Scopes {
 }
 
 /// Of the other projects' rows by trunk, keeps those of the operator's trunks, and adds them to the total.
-fn add_lent_calls(operator: &Catalog, by_trunk: &mut Vec<StatsRow>, total: &mut Vec<StatsRow>) {
+fn add_lent_calls(
+    operator: &ProjectCatalog,
+    by_trunk: &mut Vec<StatsRow>,
+    total: &mut Vec<StatsRow>,
+) {
     let is_own = |row: &StatsRow| ProjectId::split(&row.key).0.is_default();
     by_trunk
         .retain(|row| is_own(row) || trunk_name(operator, ProjectId::split(&row.key).1).is_some());

@@ -7,7 +7,7 @@ use std::fmt::Display;
 use std::net::IpAddr;
 
 use tandem_api_base::{ApiError, Code};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::placement::{Placed, PlacementRequest, Unplaced, place_inbound};
 use tandem_dispatch::residency;
 use tandem_dispatch::route_sets::first_trunk;
@@ -43,7 +43,7 @@ impl ExplainedCall {
     /// Reads a request. Errors name the wrong field.
     pub(super) fn read(
         request: &wire::ExplainPlacementRequest,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
     ) -> Result<Self, ApiError> {
         let mut country = optional("country", &request.country, CountryCode::try_new)?;
         let id = optional("call_id", &request.call_id, |id| CallId::try_new(id))?;
@@ -128,7 +128,7 @@ impl ExplainedCall {
     }
 }
 
-fn trunk<'a>(id: &str, catalog: &'a Catalog) -> Result<NamedTrunk<'a>, ApiError> {
+fn trunk<'a>(id: &str, catalog: &'a ProjectCatalog) -> Result<NamedTrunk<'a>, ApiError> {
     let Some(id) = optional("trunk_id", id, |id| TrunkId::try_new(id))? else {
         return Ok(NamedTrunk::None);
     };
@@ -141,7 +141,7 @@ fn trunk<'a>(id: &str, catalog: &'a Catalog) -> Result<NamedTrunk<'a>, ApiError>
     }
 }
 
-fn rule<'a>(id: &str, catalog: &'a Catalog) -> Result<Option<&'a DispatchRule>, ApiError> {
+fn rule<'a>(id: &str, catalog: &'a ProjectCatalog) -> Result<Option<&'a DispatchRule>, ApiError> {
     let Some(id) = optional("rule_id", id, |id| DispatchRuleId::try_new(id))? else {
         return Ok(None);
     };
@@ -152,7 +152,7 @@ fn rule<'a>(id: &str, catalog: &'a Catalog) -> Result<Option<&'a DispatchRule>, 
 }
 
 /// The trunk of every call that a rule takes, if the rule names only one.
-fn only_trunk<'a>(rule: &DispatchRule, catalog: &'a Catalog) -> Option<&'a InboundTrunk> {
+fn only_trunk<'a>(rule: &DispatchRule, catalog: &'a ProjectCatalog) -> Option<&'a InboundTrunk> {
     let [id] = rule.spec.scope.trunk_ids.as_slice() else {
         return None;
     };

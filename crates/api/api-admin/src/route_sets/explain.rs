@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 
 use tandem_api_base::ApiError;
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::route_sets::{called_number, matched_form, route_of};
 use tandem_model::{
     DialledNumber, OutboundTrunk, PhoneNumber, PrefixRoute, RouteSet, RouteTarget, TrunkId,
@@ -17,7 +17,7 @@ use super::from_wire::wrong;
 
 /// The targets for a call to `to`, by priority. Each nested set is followed by its own targets.
 pub(super) fn choices(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     set: &RouteSet,
     to: &str,
 ) -> Result<Vec<wire::RouteChoice>, ApiError> {
@@ -39,7 +39,7 @@ pub(super) fn choices(
 }
 
 struct Walk<'a> {
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     number: PhoneNumber,
     /// The nested sets that were listed. Each is listed once, which bounds the response.
     seen: HashSet<&'a TrunkId>,

@@ -11,7 +11,7 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
-use tandem_catalog::{Catalog, Command, Event, texts};
+use tandem_catalog::{Command, Event, ProjectCatalog, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_model::RouteSet;
 use tandem_wire::admin as wire;
@@ -131,7 +131,7 @@ impl RouteSetService {
     }
 }
 
-fn find<'a>(catalog: &'a Catalog, id: &str) -> Result<&'a Arc<RouteSet>, ApiError> {
+fn find<'a>(catalog: &'a ProjectCatalog, id: &str) -> Result<&'a Arc<RouteSet>, ApiError> {
     let id = from_wire::id("route_set_id", id)?;
     catalog.route_set(&id).ok_or_else(not_found)
 }

@@ -11,7 +11,7 @@ use std::time::Duration;
 use jsonwebtoken::get_current_timestamp;
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
-use tandem_catalog::{Catalog, Projects};
+use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_model::{ApiKeyId, KeyLimits, PERSON_PREFIX, ProjectId, Role};
 use tandem_wire::internal as wire;
 
@@ -313,7 +313,7 @@ impl Caller {
     ///
     /// # Errors
     /// As [`Self::check`].
-    pub fn check_manages_keys(&self, catalog: &Catalog) -> Result<(), ApiError> {
+    pub fn check_manages_keys(&self, catalog: &ProjectCatalog) -> Result<(), ApiError> {
         if catalog.is_first_key(self.key()) {
             return self.check(Grant::SipAdmin);
         }

@@ -3,12 +3,12 @@
 
 use std::net::IpAddr;
 
-use tandem_catalog::{Catalog, Command, Object};
+use tandem_catalog::{Command, Object, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::destinations::{
     ChosenBy, DestinationPolicy, OperatorCarriers, first_hops, socket_address,
 };
-use tandem_model::{OutboundTrunkSpec, ProjectId, TrunkId};
+use tandem_model::{OutboundTrunkSpec, TrunkId};
 use tandem_sip_proto::RefusedNetworks;
 
 use crate::ApiError;
@@ -29,8 +29,8 @@ pub(super) fn check(
     if trunks.is_empty() {
         return Ok(());
     }
-    let cluster = plane.catalog_of(ProjectId::DEFAULT);
-    let carriers = OperatorCarriers::new(&cluster);
+    let cluster = plane.cluster_catalog();
+    let carriers = OperatorCarriers::new(cluster.default_project());
     let policy = DestinationPolicy::new(&cluster, plane.project(), networks, &carriers);
     for hop in trunks.iter().flat_map(first_hops) {
         // Example files have the addresses of RFC 5737, and can be applied in any project.
@@ -55,7 +55,7 @@ pub(super) fn check(
 }
 
 /// The outbound trunks that a command creates or gives another destination.
-fn moved_trunks(command: &Command, catalog: &Catalog) -> Vec<OutboundTrunkSpec> {
+fn moved_trunks(command: &Command, catalog: &ProjectCatalog) -> Vec<OutboundTrunkSpec> {
     // The catalog refuses a change of a lent trunk, and says why.
     let if_moved = |id: &TrunkId, spec: OutboundTrunkSpec| {
         let stored = catalog.outbound_trunk(id);

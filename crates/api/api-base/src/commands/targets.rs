@@ -3,7 +3,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
-use tandem_catalog::{Catalog, Command, Object};
+use tandem_catalog::{Command, Object, ProjectCatalog};
 use tandem_model::SipTransport;
 use tandem_sip_proto::{RefusedNetworks, Transport, Uri};
 
@@ -15,7 +15,7 @@ use crate::ApiError;
 /// `invalid_argument` with the field, the value and the remedy.
 pub(crate) fn check(
     command: &Command,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     refused: &RefusedNetworks,
 ) -> Result<(), ApiError> {
     if let Command::All(commands) = command {
@@ -52,7 +52,7 @@ pub(crate) fn check(
 /// As `check`.
 pub fn check_object(
     object: &Object,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     refused: &RefusedNetworks,
 ) -> Result<(), ApiError> {
     let Object::OutboundTrunk(trunk) = object else {
@@ -119,8 +119,8 @@ fn source(target: SocketAddr) -> IpAddr {
 
 #[cfg(test)]
 mod tests {
-    use tandem_catalog::{Actor, Envelope, Event, OutboundTrunkUpdate};
-    use tandem_model::{EventId, OutboundTrunk, OutboundTrunkSpec, Stamps, Timestamp};
+    use tandem_catalog::{Event, OutboundTrunkUpdate};
+    use tandem_model::{OutboundTrunk, OutboundTrunkSpec, Stamps};
     use tandem_sip_proto::OwnPort;
 
     use super::*;
@@ -137,7 +137,7 @@ mod tests {
                 own("0.0.0.0:5060", Some(Transport::Udp)),
                 own("127.0.0.1:7880", None),
             ]);
-        let catalog = Catalog::default();
+        let catalog = ProjectCatalog::default();
         let trunk = |address: &str| {
             Command::CreateOutboundTrunk(Box::new(OutboundTrunkSpec {
                 address: address.into(),
@@ -193,15 +193,8 @@ mod tests {
             spec: OutboundTrunkSpec::default(),
         };
         trunk.spec.address = "127.0.0.1:5060".into();
-        let mut catalog = Catalog::default();
-        catalog.apply(&Envelope {
-            event_id: EventId::from_random(1),
-            actor: Actor::new(""),
-            recorded_at: Timestamp::default(),
-            comment: "".into(),
-            expected_revision: None,
-            events: vec![Event::OutboundTrunkCreated(trunk.into())],
-        });
+        let catalog =
+            ProjectCatalog::default().assuming(&[Event::OutboundTrunkCreated(trunk.into())]);
         for (transport, is_refused) in [(SipTransport::Udp, false), (SipTransport::Tcp, true)] {
             let update = OutboundTrunkUpdate {
                 transport: Some(transport),

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_model::{CallId, ProjectId};
 use tandem_rooms::Cluster;
 use tandem_telemetry::instruments::ApiRequest;
@@ -111,7 +111,7 @@ impl Dispatcher {
 
     /// The catalog that has all projects, by whose names a request may select one.
     #[must_use]
-    pub fn cluster_catalog(&self) -> Arc<Catalog> {
+    pub fn cluster_catalog(&self) -> Arc<ClusterCatalog> {
         self.of_projects.cluster_catalog()
     }
 

@@ -5,7 +5,7 @@
 use std::collections::HashSet;
 use std::hash::Hash;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{precedence, takes_calls};
 use tandem_model::{
     DestinationKind, DispatchRule, PhoneNumber, RoutingPolicy, RuleDestination, RuleScope, TrunkId,
@@ -48,7 +48,7 @@ pub(super) fn empty_blocklist(rule: &DispatchRule) -> Option<String> {
 }
 
 /// Warns that blocked callers get through. `rule` may be the blocklist, or the rule that admits them.
-pub(super) fn outranked_blocklist(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+pub(super) fn outranked_blocklist(rule: &DispatchRule, catalog: &ProjectCatalog) -> Option<String> {
     let (blocklist, winner) = outranked_pairs(rule, catalog, |blocklist, other| {
         is_blocklist(blocklist) && admits_everybody(other)
     })
@@ -62,7 +62,7 @@ pub(super) fn outranked_blocklist(rule: &DispatchRule, catalog: &Catalog) -> Opt
 }
 
 /// Warns that a rule for whole trunks takes the calls of a rule that lists numbers, but no trunks. `rule` may be either.
-pub(super) fn outranked_numbers(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+pub(super) fn outranked_numbers(rule: &DispatchRule, catalog: &ProjectCatalog) -> Option<String> {
     let (loser, winner) = outranked_pairs(rule, catalog, |loser, winner| {
         selects_numbers_on_any_trunk(loser) && takes_whole_trunks(winner)
     })
@@ -145,7 +145,7 @@ fn own_twiml(rule: &DispatchRule) -> Option<Document> {
 /// The relevant pairs of a rule and one that comes before it. `rule` is one of the two.
 fn outranked_pairs<'a>(
     rule: &'a DispatchRule,
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     is_relevant: fn(&DispatchRule, &DispatchRule) -> bool,
 ) -> impl Iterator<Item = (&'a DispatchRule, &'a DispatchRule)> {
     catalog

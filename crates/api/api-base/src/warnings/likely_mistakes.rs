@@ -1,6 +1,6 @@
 //! Values that LiveKit's API accepts, and that people rarely mean.
 
-use tandem_catalog::{Catalog, Event, ProjectEvent};
+use tandem_catalog::{ClusterCatalog, Event, ProjectCatalog, ProjectEvent};
 use tandem_model::{Account, OutboundTrunk, ProjectState, SipTransport};
 
 use super::references::quoted;
@@ -38,7 +38,11 @@ pub(super) fn destinations_without_trunk(account: &Account) -> Option<String> {
 }
 
 /// Warns of a trunk, rule or project that an event gives the name of another one.
-pub(super) fn repeated_name(event: &Event, catalog: &Catalog) -> Option<String> {
+pub(super) fn repeated_name(
+    event: &Event,
+    catalog: &ProjectCatalog,
+    cluster: &ClusterCatalog,
+) -> Option<String> {
     if let Event::InboundTrunkCreated(trunk) = event {
         repeated(
             &trunk.spec.name,
@@ -58,7 +62,7 @@ pub(super) fn repeated_name(event: &Event, catalog: &Catalog) -> Option<String> 
             "rule",
         )
     } else if let Event::Project(ProjectEvent::Set(project)) = event {
-        let names = catalog
+        let names = cluster
             .projects()
             .iter()
             .filter(|one| one.spec.state != ProjectState::Closed)

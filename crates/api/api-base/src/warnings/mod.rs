@@ -18,7 +18,7 @@ mod scope;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Event, Object, ProjectEvent, attribute_warnings};
+use tandem_catalog::{Event, Object, ProjectCatalog, ProjectEvent, attribute_warnings};
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
@@ -88,7 +88,7 @@ impl Warnings {
 
     /// The settings of an object that make calls or webhooks fail. `catalog` is that of the object's project.
     #[must_use]
-    pub fn problems(&self, object: &Object, catalog: &Catalog) -> Vec<String> {
+    pub fn problems(&self, object: &Object, catalog: &ProjectCatalog) -> Vec<String> {
         let mut found = attribute_warnings(object);
         found.extend(references::unknown_targets(object, catalog));
         match object {
@@ -132,7 +132,7 @@ impl Warnings {
     /// The problems of an object, and its likely mistakes. Calls may work in spite of those, so only the writer hears of
     /// them, and `tandem status` does not fail.
     #[must_use]
-    pub fn about(&self, object: &Object, catalog: &Catalog) -> Vec<String> {
+    pub fn about(&self, object: &Object, catalog: &ProjectCatalog) -> Vec<String> {
         let mut found = self.problems(object, catalog);
         if let Object::DispatchRule(rule) = object {
             found.extend(references::unknown_trunk(rule, catalog));
@@ -173,7 +173,13 @@ impl Warnings {
 
     /// The warnings about the settings that some events have stored, and about the rules that they have broken.
     #[must_use]
-    pub fn about_write(&self, events: &[Event], before: &Catalog, after: &Catalog) -> Vec<String> {
+    pub fn about_write(
+        &self,
+        events: &[Event],
+        before: &ProjectCatalog,
+        after: &ProjectCatalog,
+    ) -> Vec<String> {
+        let cluster = self.nodes.plane().cluster_catalog();
         let mut found = Vec::new();
         for event in events.iter().take(MAX_EVENTS) {
             let subject = event
@@ -182,7 +188,7 @@ impl Warnings {
                 .map(|id| format!("{id}: "))
                 .unwrap_or_default();
             let mut texts = self.about_event(event, after);
-            texts.extend(likely_mistakes::repeated_name(event, after));
+            texts.extend(likely_mistakes::repeated_name(event, after, &cluster));
             found.extend(texts.iter().map(|text| format!("{subject}{text}")));
         }
         found.extend(self.about_dependents(events, before, after));
@@ -194,8 +200,8 @@ impl Warnings {
     pub fn about_dependents(
         &self,
         events: &[Event],
-        before: &Catalog,
-        after: &Catalog,
+        before: &ProjectCatalog,
+        after: &ProjectCatalog,
     ) -> Vec<String> {
         let changed: Vec<_> = events
             .iter()
@@ -241,7 +247,7 @@ impl Warnings {
         }
     }
 
-    fn about_event(&self, event: &Event, catalog: &Catalog) -> Vec<String> {
+    fn about_event(&self, event: &Event, catalog: &ProjectCatalog) -> Vec<String> {
         if let Some(object) = event.object() {
             self.about(&object, catalog)
         } else if let Event::Project(ProjectEvent::Set(project)) = event {
@@ -380,7 +386,7 @@ fn may_break_rules(former: &Object, current: Option<&Object>) -> bool {
 }
 
 /// Whether a rule needs something of an object's former state that `catalog` may lack.
-fn depends_on(rule: &Arc<DispatchRule>, former: &Object, catalog: &Catalog) -> bool {
+fn depends_on(rule: &Arc<DispatchRule>, former: &Object, catalog: &ProjectCatalog) -> bool {
     let scope = &rule.spec.scope;
     let lists_numbers = |id: &TrunkId| {
         catalog

@@ -2,7 +2,7 @@
 //!
 //! The API stores such names, as LiveKit's does, so that objects can be created in any order.
 
-use tandem_catalog::{Catalog, Object};
+use tandem_catalog::{Object, ProjectCatalog};
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, ApiKey, Destination, DispatchRule, Fallback, OutboundTrunk,
     PhoneNumber, ProjectId, RuleDirection, TrunkId, normalize,
@@ -27,7 +27,7 @@ pub fn project_option(id: ProjectId) -> String {
 }
 
 /// A warning for each missing trunk over which the object's calls would leave.
-pub(super) fn unknown_targets(object: &Object, catalog: &Catalog) -> Vec<String> {
+pub(super) fn unknown_targets(object: &Object, catalog: &ProjectCatalog) -> Vec<String> {
     object
         .outbound_references()
         .into_iter()
@@ -45,7 +45,7 @@ pub(super) fn unknown_targets(object: &Object, catalog: &Catalog) -> Vec<String>
 /// The trunks in the scope of a rule that do not exist.
 fn missing_trunks<'a>(
     rule: &'a DispatchRule,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> impl Iterator<Item = &'a TrunkId> {
     rule.spec
         .scope
@@ -59,12 +59,12 @@ fn missing_trunks<'a>(
         })
 }
 
-fn has_trunk(rule: &DispatchRule, catalog: &Catalog) -> bool {
+fn has_trunk(rule: &DispatchRule, catalog: &ProjectCatalog) -> bool {
     missing_trunks(rule, catalog).count() < rule.spec.scope.trunk_ids.len()
 }
 
 /// Warns of a rule that names only missing trunks.
-pub(super) fn no_trunk(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+pub(super) fn no_trunk(rule: &DispatchRule, catalog: &ProjectCatalog) -> Option<String> {
     let first = rule.spec.scope.trunk_ids.first()?;
     (!has_trunk(rule, catalog)).then(|| {
         format!(
@@ -77,7 +77,7 @@ project_option(catalog.project_id())
 }
 
 /// Warns of a missing trunk in a rule that still works over its other trunks.
-pub(super) fn unknown_trunk(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+pub(super) fn unknown_trunk(rule: &DispatchRule, catalog: &ProjectCatalog) -> Option<String> {
     let id = missing_trunks(rule, catalog).next()?;
     has_trunk(rule, catalog).then(|| {
         format!(
@@ -88,7 +88,7 @@ pub(super) fn unknown_trunk(rule: &DispatchRule, catalog: &Catalog) -> Option<St
 }
 
 /// A warning for each missing trunk to which an API key is limited.
-pub(super) fn unknown_allowed_trunks(key: &ApiKey, catalog: &Catalog) -> Vec<String> {
+pub(super) fn unknown_allowed_trunks(key: &ApiKey, catalog: &ProjectCatalog) -> Vec<String> {
     let exists =
         |id: TrunkId| catalog.is_outbound_target(&id) || catalog.inbound_trunk(&id).is_some();
     key.spec
@@ -106,7 +106,7 @@ pub(super) fn unknown_allowed_trunks(key: &ApiKey, catalog: &Catalog) -> Vec<Str
 }
 
 /// Warns of a `destination_country` for which no route chooses the gateway.
-pub(super) fn missing_route(trunk: &OutboundTrunk, catalog: &Catalog) -> Option<String> {
+pub(super) fn missing_route(trunk: &OutboundTrunk, catalog: &ProjectCatalog) -> Option<String> {
     let country = trunk.spec.destination_country?;
     let has_route = [Destination::Country(country), Destination::Default]
         .into_iter()
@@ -119,7 +119,7 @@ pub(super) fn missing_route(trunk: &OutboundTrunk, catalog: &Catalog) -> Option<
 }
 
 /// A warning for each name in the rule that reaches no account. The other accounts ring, or the fallback answers.
-pub(super) fn unknown_accounts(rule: &DispatchRule, catalog: &Catalog) -> Vec<String> {
+pub(super) fn unknown_accounts(rule: &DispatchRule, catalog: &ProjectCatalog) -> Vec<String> {
     account_names(rule)
         .filter(|name| catalog.accounts().named(name).is_none())
         .map(|name| {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{
     ACCOUNTS_TRUNK, DispatchRule, InboundTrunk, NumberBlock, PhoneNumber, RuleDirection,
     missing_numbers,
@@ -18,7 +18,7 @@ const MAX_COMPARISONS: usize = 10_000;
 const COMPARISONS_PER_LOOKUP: usize = 16;
 
 /// Warns of the first number of a rule that none of the rule's trunks accepts.
-pub(super) fn foreign_number(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+pub(super) fn foreign_number(rule: &DispatchRule, catalog: &ProjectCatalog) -> Option<String> {
     let trunks = named_trunks(rule, catalog)?;
     let number = quoted(unaccepted(rule, &trunks, catalog)?.as_str());
     let trunk = &trunks.first()?.id;
@@ -28,7 +28,7 @@ pub(super) fn foreign_number(rule: &DispatchRule, catalog: &Catalog) -> Option<S
 }
 
 /// Like [`foreign_number`], for a rule that applies to all trunks. Phones can still dial such a number.
-pub(super) fn unlisted_number(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+pub(super) fn unlisted_number(rule: &DispatchRule, catalog: &ProjectCatalog) -> Option<String> {
     if !rule.spec.scope.trunk_ids.is_empty() {
         return None;
     }
@@ -45,7 +45,7 @@ pub(super) fn unlisted_number(rule: &DispatchRule, catalog: &Catalog) -> Option<
 }
 
 /// Warns of a rule that has no region in common with one of its trunks.
-pub(super) fn disjoint_regions(rule: &DispatchRule, catalog: &Catalog) -> Option<String> {
+pub(super) fn disjoint_regions(rule: &DispatchRule, catalog: &ProjectCatalog) -> Option<String> {
     let regions = rule.residency();
     let trunk = named_trunks(rule, catalog)?
         .into_iter()
@@ -60,7 +60,7 @@ pub(super) fn disjoint_regions(rule: &DispatchRule, catalog: &Catalog) -> Option
 pub(super) fn receives_number_of(
     rule: &DispatchRule,
     other: &DispatchRule,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> bool {
     let numbers = &other.spec.scope.numbers;
     rule.spec
@@ -86,7 +86,7 @@ pub(super) fn receives_number_of(
 /// `None` if the rule also takes the calls of phones, which can dial any number.
 fn named_trunks<'a>(
     rule: &DispatchRule,
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
 ) -> Option<Vec<&'a Arc<InboundTrunk>>> {
     let ids = &rule.spec.scope.trunk_ids;
     ids.iter().all(|id| id.as_str() != ACCOUNTS_TRUNK).then(|| {
@@ -99,7 +99,7 @@ fn named_trunks<'a>(
 fn unaccepted<'a>(
     rule: &'a DispatchRule,
     trunks: &[&'a Arc<InboundTrunk>],
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Option<&'a PhoneNumber> {
     if rule.direction() == RuleDirection::Outbound || !(1..=MAX_TRUNKS).contains(&trunks.len()) {
         return None;
@@ -124,7 +124,7 @@ fn unaccepted<'a>(
 pub(super) fn unlisted<'a>(
     numbers: &'a [PhoneNumber],
     trunk: &'a InboundTrunk,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Vec<&'a PhoneNumber> {
     if numbers.len() * COMPARISONS_PER_LOOKUP > trunk.spec.numbers.len() {
         return missing_numbers(numbers, &trunk.spec.numbers);

@@ -2,14 +2,14 @@
 
 use chrono::{Datelike as _, NaiveDate};
 use tandem_api_base::ApiError;
-use tandem_catalog::{Catalog, ProjectUpdate};
+use tandem_catalog::{ProjectCatalog, ProjectUpdate};
 use tandem_model::{OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId};
 use tandem_settings::read_residency;
 use tandem_wire::admin as wire;
 
 pub(super) fn update(
     settings: wire::ProjectSettings,
-    operator: &Catalog,
+    operator: &ProjectCatalog,
 ) -> Result<ProjectUpdate, ApiError> {
     let limits = settings.limits.unwrap_or_default();
     let numbers = |list: wire::ProjectValues| {
@@ -84,7 +84,7 @@ fn access(field: &'static str, name: Option<&str>) -> Result<Option<ServerAccess
     .transpose()
 }
 
-fn carriers(texts: &[String], operator: &Catalog) -> Result<Vec<TrunkId>, ApiError> {
+fn carriers(texts: &[String], operator: &ProjectCatalog) -> Result<Vec<TrunkId>, ApiError> {
     texts
         .iter()
         .map(|text| carrier(text, operator).map_err(|error| error.with("field", "carriers")))
@@ -92,7 +92,7 @@ fn carriers(texts: &[String], operator: &Catalog) -> Result<Vec<TrunkId>, ApiErr
 }
 
 /// The id of the trunk or route set that has this id or name. The log's decision rejects an unknown one.
-fn carrier(text: &str, operator: &Catalog) -> Result<TrunkId, ApiError> {
+fn carrier(text: &str, operator: &ProjectCatalog) -> Result<TrunkId, ApiError> {
     let id =
         TrunkId::try_new(text).map_err(|error| ApiError::invalid(format!("carriers: {error}")))?;
     if operator.carrier(&id).is_some() {

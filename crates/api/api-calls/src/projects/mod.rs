@@ -168,10 +168,8 @@ impl ProjectService {
             &request.page_token,
         )?;
         let catalog = self.plane.catalog();
-        let projects = catalog
-            .project()
-            .into_iter()
-            .chain(catalog.projects().iter());
+        let customers = self.plane.customers();
+        let projects = catalog.project().into_iter().chain(customers.iter());
         let page = paging.select(
             projects.map(|project| to_wire::project(project)),
             |project| project.id.clone(),
@@ -181,7 +179,7 @@ impl ProjectService {
             next_page_token: page.next_token,
             reservations_required: self
                 .plane
-                .catalog_of(ProjectId::DEFAULT)
+                .cluster_catalog()
                 .projects()
                 .requires_reservations(),
         };
@@ -248,14 +246,14 @@ impl ProjectService {
             return Ok(self.plane.project());
         }
         let own = self.plane.project();
-        let cluster = self.plane.catalog_of(ProjectId::DEFAULT);
+        let cluster = self.plane.cluster_catalog();
         project_name::resolve(cluster.projects(), text, |id| own.is_default() || id == own)
     }
 
     fn visible(&self, id: ProjectId) -> Option<Arc<Project>> {
         let catalog = self.plane.catalog();
         let own = catalog.project().filter(|own| own.id == id);
-        own.or(catalog.projects().get(id)).cloned()
+        own.or(self.plane.customers().get(id)).cloned()
     }
 }
 

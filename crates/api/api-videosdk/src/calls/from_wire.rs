@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::Value;
 use tandem_api_base::{ApiError, Code};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{Attempt, PinInput, has_unique_room, room_name};
 use tandem_model::{
     DispatchRule, DispatchRuleId, IdSuffix, OutboundTrunk, PhoneNumber, RoomName, RuleDirection,
@@ -174,7 +174,7 @@ pub(super) struct RoutedCall {
 /// Reads a new call, and finds its routing rule or gateway.
 pub(super) fn routed_call(
     object: &JsonObject,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     rooms: &Cluster,
 ) -> Result<RoutedCall, ApiError> {
     let new: NewCall = object.read()?;
@@ -228,7 +228,7 @@ pub(super) fn routed_call(
 fn route<'a>(
     rule_id: Option<String>,
     gateway: Deferred<Option<String>>,
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     from: Option<&str>,
 ) -> Result<(Option<&'a DispatchRule>, &'a OutboundTrunk), ApiError> {
     if let Some(id) = rule_id.filter(|id| !id.is_empty()) {
@@ -260,7 +260,7 @@ fn route<'a>(
 
 /// The rule's trunk that has the number `from`. Fails if `from` is not a number of the rule.
 fn trunk_of<'a>(
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     rule: &DispatchRule,
     from: &PhoneNumber,
 ) -> Result<Option<&'a OutboundTrunk>, ApiError> {

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use tandem_api_calls::CallView;
 use tandem_call_log::CallState;
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, RoomName, TrunkId};
 use utoipa::ToSchema;
@@ -192,7 +192,7 @@ pub(super) fn direction(call: &CallView) -> Direction {
     }
 }
 
-fn gateway_name<'a>(catalog: &'a Catalog, id: &TrunkId) -> Option<&'a str> {
+fn gateway_name<'a>(catalog: &'a ProjectCatalog, id: &TrunkId) -> Option<&'a str> {
     let inbound = catalog.inbound_trunk(id).map(|trunk| &*trunk.spec.name);
     inbound.or_else(|| catalog.outbound_trunk(id).map(|trunk| &*trunk.spec.name))
 }

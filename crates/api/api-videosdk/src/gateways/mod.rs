@@ -14,7 +14,7 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::messages::to_wire::ShownSecrets;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Catalog, Command, Event};
+use tandem_catalog::{Command, Event, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::TrunkId;
 use utoipa::{IntoParams, ToSchema};
@@ -256,7 +256,7 @@ impl<'a> GatewayFilter<'a> {
 }
 
 /// Checks that no other inbound gateway has this name. Two simultaneous requests can still use the same one.
-fn check_name(catalog: &Catalog, name: &str) -> Result<(), ApiError> {
+fn check_name(catalog: &ProjectCatalog, name: &str) -> Result<(), ApiError> {
     let other = catalog
         .inbound_trunks()
         .find(|trunk| &*trunk.spec.name == name);

@@ -17,7 +17,7 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::messages::to_wire::ShownSecrets;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Catalog, Command};
+use tandem_catalog::{Command, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::PhoneNumber;
 
@@ -216,7 +216,7 @@ impl PhoneNumbers {
 }
 
 /// Refuses a number that already has a gateway.
-fn check_is_free(catalog: &Catalog, number: &PhoneNumber) -> Result<(), ApiError> {
+fn check_is_free(catalog: &ProjectCatalog, number: &PhoneNumber) -> Result<(), ApiError> {
     let inbound = catalog
         .inbound_trunks_of_number(number)
         .next()
@@ -235,7 +235,7 @@ fn check_is_free(catalog: &Catalog, number: &PhoneNumber) -> Result<(), ApiError
     Err(wrong("phoneNumbers", text))
 }
 
-fn is_known(catalog: &Catalog, number: &PhoneNumber) -> bool {
+fn is_known(catalog: &ProjectCatalog, number: &PhoneNumber) -> bool {
     catalog.inbound_trunks_of_number(number).next().is_some()
         || catalog.outbound_trunks_of_number(number).next().is_some()
         || catalog.rules_of_number(number).next().is_some()

@@ -1,7 +1,7 @@
 //! Responses about phone numbers.
 
 use serde::Serialize;
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{PhoneNumber, Stamps};
 use utoipa::ToSchema;
 
@@ -22,7 +22,11 @@ pub(crate) struct NumberEntry {
 }
 
 impl NumberEntry {
-    pub(super) fn new(number: &PhoneNumber, catalog: &Catalog, writer: &GatewayWriter<'_>) -> Self {
+    pub(super) fn new(
+        number: &PhoneNumber,
+        catalog: &ProjectCatalog,
+        writer: &GatewayWriter<'_>,
+    ) -> Self {
         let inbound = catalog.inbound_trunks_of_number(number).next();
         let outbound = catalog.outbound_trunks_of_number(number).next();
         Self {
@@ -50,7 +54,7 @@ pub(super) struct NumberInfo {
 }
 
 impl NumberInfo {
-    pub(super) fn new(number: &PhoneNumber, catalog: &Catalog) -> Self {
+    pub(super) fn new(number: &PhoneNumber, catalog: &ProjectCatalog) -> Self {
         let inbound = catalog.inbound_trunks_of_number(number).next();
         let outbound = catalog.outbound_trunks_of_number(number).next();
         let rule = catalog.rules_of_number(number).next();

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tandem_api_base::ApiError;
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{DispatchRule, RuleDirection, TrunkId};
 use utoipa::ToSchema;
 
@@ -141,7 +141,7 @@ fn to_newer_form(mut object: JsonObject) -> Result<JsonObject, ApiError> {
 /// The direction of the gateway in `gatewayId`; `None` if the field is absent.
 fn gateway_direction(
     object: &JsonObject,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Result<Option<Direction>, ApiError> {
     let Some(text) = object.read::<GatewayField>()?.gateway_id else {
         return Ok(None);

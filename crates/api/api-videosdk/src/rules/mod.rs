@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Catalog, Command, Event, texts};
+use tandem_catalog::{Command, Event, ProjectCatalog, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ApiKeyId, DispatchRule, DispatchRuleId, PhoneNumber, RuleKind};
 use utoipa::{IntoParams, ToSchema};
@@ -161,7 +161,7 @@ impl Rules {
         form(rule, RuleFields::new(rule, vault, caller.key()))
     }
 
-    fn catalog(&self) -> Arc<Catalog> {
+    fn catalog(&self) -> Arc<ProjectCatalog> {
         self.plane.catalog()
     }
 }

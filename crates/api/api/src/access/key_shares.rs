@@ -44,7 +44,7 @@ impl KeyShares {
     /// Counts a request for the project of its key. The error is the project's limit of requests in a second.
     pub(super) fn admit_to_project(&self, key: &str) -> Result<(), u32> {
         let id = ApiKeyId::project_of(key);
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let Some(project) = catalog.projects().get(id) else {
             return Ok(());
         };

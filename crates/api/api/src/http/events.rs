@@ -96,7 +96,7 @@ fn context(http: &Http, request: &Request) -> Result<Context, String> {
     let caller = caller
         .in_named_project(
             header(request.headers(), PROJECT),
-            http.plane.catalog().projects(),
+            http.plane.cluster_catalog().projects(),
         )
         .map_err(|error| error.message)?;
     Ok(Context {

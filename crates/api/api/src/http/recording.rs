@@ -149,7 +149,7 @@ impl Requester {
         let caller = caller
             .in_named_project(
                 header(&request.headers, PROJECT),
-                http.plane.catalog().projects(),
+                http.plane.cluster_catalog().projects(),
             )
             .map_err(|error| error.message)?;
         Ok(Self::of_caller(caller, id, request))

@@ -76,7 +76,7 @@ async fn respond(
     let client = client_address(&parts.extensions);
     let context = Context::read(
         caller,
-        http.plane.catalog().projects(),
+        http.plane.cluster_catalog().projects(),
         client,
         route,
         |name| header(&parts.headers, name),

@@ -17,18 +17,20 @@ pub(super) async fn whoami(State(http): State<Http>, headers: HeaderMap) -> Resp
         Ok(_) => return (StatusCode::UNAUTHORIZED, "send a bearer token").into_response(),
         Err(text) => return (StatusCode::UNAUTHORIZED, text).into_response(),
     };
-    let caller =
-        match caller.in_named_project(header(&headers, PROJECT), http.plane.catalog().projects()) {
-            Ok(caller) => caller,
-            Err(error) => return error.into_response(),
-        };
+    let caller = match caller.in_named_project(
+        header(&headers, PROJECT),
+        http.plane.cluster_catalog().projects(),
+    ) {
+        Ok(caller) => caller,
+        Err(error) => return error.into_response(),
+    };
     Json(json!({
         "name": caller.person().unwrap_or(caller.key()),
         "is_person": caller.is_person(),
         "subject": caller.identity,
         "role": caller.role().name(),
         "manages_keys": caller.check_manages_keys(&http.plane.catalog_of(caller.project())).is_ok(),
-        "has_projects": !http.plane.catalog().projects().is_empty(),
+        "has_projects": !http.plane.cluster_catalog().projects().is_empty(),
         "project": caller.project().to_string(),
         "projects": Vec::from_iter(caller.projects().map(|project| project.to_string())),
         "expires_in": caller.time_left().map(|left| left.as_secs()),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{AllowedAddress, CountryCode, NumberBlock, PhoneNumber, SipTransport, TrunkId};
 use tandem_sip_proto::locate::Destination;
 
@@ -26,9 +26,9 @@ pub struct OperatorCarriers {
 }
 
 impl OperatorCarriers {
-    /// The carriers of the root catalog, without the addresses of their names.
+    /// The carriers in the catalog of the default project, without the addresses of their names.
     #[must_use]
-    pub fn new(operator: &Catalog) -> Self {
+    pub fn new(operator: &ProjectCatalog) -> Self {
         let networks: BTreeMap<_, _> = source_networks(operator)
             .map(|address| (address.network(), address))
             .collect();

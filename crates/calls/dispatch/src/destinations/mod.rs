@@ -11,7 +11,7 @@ mod tests;
 
 use std::net::SocketAddr;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_model::{OwnTrunks, PhoneNumber, ProjectId, ReasonCode, TrunkId};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_sip_proto::locate::Destination;
@@ -80,7 +80,7 @@ impl ChosenBy {
     /// For a request to `hop` over a trunk of the project with this catalog. A request can override its trunk's address,
     /// so the id alone proves nothing.
     #[must_use]
-    pub fn from_trunk(catalog: &Catalog, id: Option<&TrunkId>, hop: &Destination) -> Self {
+    pub fn from_trunk(catalog: &ProjectCatalog, id: Option<&TrunkId>, hop: &Destination) -> Self {
         let stored = id
             .and_then(|id| catalog.outbound_trunk(id))
             .filter(|trunk| first_hops(&trunk.spec).any(|own| is_same_server(&own, hop)));
@@ -95,17 +95,17 @@ impl ChosenBy {
 /// The rules for one project other than the default one.
 #[derive(Clone, Copy)]
 pub struct DestinationPolicy<'a> {
-    cluster: &'a Catalog,
+    cluster: &'a ClusterCatalog,
     project: ProjectId,
     networks: &'a RefusedNetworks,
     carriers: &'a OperatorCarriers,
 }
 
 impl<'a> DestinationPolicy<'a> {
-    /// `root` is the catalog with all projects.
+    /// An unknown project is kept to lent trunks.
     #[must_use]
     pub fn new(
-        cluster: &'a Catalog,
+        cluster: &'a ClusterCatalog,
         project: ProjectId,
         networks: &'a RefusedNetworks,
         carriers: &'a OperatorCarriers,
@@ -194,26 +194,23 @@ impl<'a> DestinationPolicy<'a> {
         if let Some(owner) = self.cluster.projects().of_number(number.as_str()) {
             return self
                 .cluster
-                .of_project(owner)
+                .of_project(owner)?
                 .has_reserved(number)
                 .then_some(owner);
         }
-        let is_listed = self
-            .cluster
-            .inbound_trunks_of_number(number)
-            .next()
-            .is_some()
-            || self
-                .cluster
-                .outbound_trunks_of_number(number)
-                .next()
-                .is_some()
+        let operator = self.cluster.default_project();
+        let is_listed = operator.inbound_trunks_of_number(number).next().is_some()
+            || operator.outbound_trunks_of_number(number).next().is_some()
             || self.carriers.has_block_with(number);
         is_listed.then_some(ProjectId::DEFAULT)
     }
 
     fn is_shared_with(&self, owner: ProjectId, address: SocketAddr) -> bool {
         self.carriers.contains(address)
-            || (!owner.is_default() && may_use(&self.cluster.of_project(owner), address))
+            || (!owner.is_default()
+                && self
+                    .cluster
+                    .of_project(owner)
+                    .is_some_and(|catalog| may_use(catalog, address)))
     }
 }

@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{AllowedAddress, OutboundTrunkSpec, SipTransport};
 use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{NameAddr, Transport};
@@ -92,7 +92,7 @@ pub(super) fn carrier_key(address: SocketAddr) -> SocketAddr {
 }
 
 /// The networks from which the carriers of a catalog's inbound trunks call.
-pub(super) fn source_networks(catalog: &Catalog) -> impl Iterator<Item = &AllowedAddress> {
+pub(super) fn source_networks(catalog: &ProjectCatalog) -> impl Iterator<Item = &AllowedAddress> {
     catalog
         .inbound_trunks()
         .flat_map(|trunk| &trunk.spec.allowed_addresses)
@@ -112,7 +112,7 @@ pub(super) fn source_networks(catalog: &Catalog) -> impl Iterator<Item = &Allowe
 }
 
 /// Whether a project's own trunks may lead to the carrier at `address`. A host name may lead anywhere.
-pub(super) fn may_use(catalog: &Catalog, address: SocketAddr) -> bool {
+pub(super) fn may_use(catalog: &ProjectCatalog, address: SocketAddr) -> bool {
     let may_lead_there = |server: Destination| {
         server
             .host

@@ -45,7 +45,7 @@ fn project(random: u128, number: &str, own_trunks: OwnTrunks) -> Event {
     })))
 }
 
-fn cluster(of_bob: OwnTrunks) -> Catalog {
+fn cluster(of_bob: OwnTrunks) -> ClusterCatalog {
     let objects = [
         trunk("lent", "192.0.2.1", false),
         trunk("named", "carrier.test", false),
@@ -55,7 +55,7 @@ fn cluster(of_bob: OwnTrunks) -> Catalog {
         trunk("old", "10.0.0.1", false),
         trunk("new", "10.0.0.1", true),
     ];
-    Catalog::restored(Revision(1), objects)
+    ClusterCatalog::restored(Revision(1), objects)
 }
 
 /// Checks a request of Bob over a trunk to a server. A name leads to 192.0.2.9 this time.
@@ -64,7 +64,7 @@ fn check(own_trunks: OwnTrunks, trunk: &str, server: &str) -> Result<(), Restric
     let bob = ProjectId::from_random(BOB);
     let networks = RefusedNetworks::new([], ["10.7.0.0/16".parse().expect("a network")])
         .with_inner_networks(&["10.0.0.0/8".parse().expect("a network")]);
-    let carriers = OperatorCarriers::new(&cluster)
+    let carriers = OperatorCarriers::new(cluster.default_project())
         .with_redirections(
             &["192.0.2.4".to_owned(), ".signed.test".to_owned()],
             vec![address("192.0.2.5:5080")],
@@ -75,7 +75,7 @@ fn check(own_trunks: OwnTrunks, trunk: &str, server: &str) -> Result<(), Restric
         .host
         .parse()
         .map_or(address("192.0.2.9:5060"), |ip| socket_address(ip, &hop));
-    let chosen_by = ChosenBy::from_trunk(&cluster.of_project(bob), Some(&id(trunk)), &hop);
+    let chosen_by = ChosenBy::from_trunk(&cluster.view_or_closed(bob), Some(&id(trunk)), &hop);
     DestinationPolicy::new(&cluster, bob, &networks, &carriers).check(
         chosen_by,
         &hop.host,
@@ -139,7 +139,7 @@ fn unguarded_trunk_keeps_only_its_own_server() {
 fn foreign_numbers_count_only_at_shared_carriers() {
     let cluster = cluster(OwnTrunks::OperatorCarriers);
     let networks = RefusedNetworks::default();
-    let carriers = OperatorCarriers::new(&cluster);
+    let carriers = OperatorCarriers::new(cluster.default_project());
     let policy =
         DestinationPolicy::new(&cluster, ProjectId::from_random(BOB), &networks, &carriers);
     for (name, value, is_foreign) in [

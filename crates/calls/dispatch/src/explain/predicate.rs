@@ -7,7 +7,7 @@
 use std::net::IpAddr;
 use std::rc::Rc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{
     ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, NumberBlock, PhoneNumber, RuleDirection,
     TrunkId, normalize,
@@ -56,7 +56,7 @@ pub(super) enum Mismatch {
 /// The values of a call that trunks and rules are compared with.
 #[derive(Clone)]
 pub(super) struct CallValues<'a> {
-    pub(super) catalog: &'a Catalog,
+    pub(super) catalog: &'a ProjectCatalog,
     pub(super) call: Attempt<'a>,
     pub(super) numbers: NormalizedNumbers<'a>,
     pub(super) trunk: Option<&'a TrunkId>,

@@ -13,7 +13,7 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::{Accounts, Catalog};
+use tandem_catalog::{Accounts, ProjectCatalog};
 use tandem_model::{ACCOUNTS_TRUNK, Account, AccountId, DispatchRule, normalize};
 
 use super::Matcher;
@@ -29,7 +29,7 @@ const MIN_OUTSIDE_DIGITS: usize = 7;
 
 impl Matcher {
     /// Adopts the parts of a catalog that [`Self::apply`] leaves out: the accounts, which are indexed already, and the lent trunks.
-    pub fn share_catalog(&mut self, catalog: &Catalog) {
+    pub fn share_catalog(&mut self, catalog: &ProjectCatalog) {
         self.adopt_lent_trunks(catalog);
         self.catalog = catalog.clone();
     }

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{InboundTrunk, OwnTrunks, PhoneNumber};
 
 use super::Matcher;
@@ -75,7 +75,7 @@ impl Matcher {
     }
 
     /// Replaces the lent trunks by those of `catalog`.
-    pub(super) fn adopt_lent_trunks(&mut self, catalog: &Catalog) {
+    pub(super) fn adopt_lent_trunks(&mut self, catalog: &ProjectCatalog) {
         for old in std::mem::take(&mut self.lent_trunks) {
             self.count_settings(old.as_match().trunk(), false);
         }

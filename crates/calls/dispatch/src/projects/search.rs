@@ -12,7 +12,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use tandem_catalog::{Catalog, Projects};
+use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_model::{InboundTrunk, PhoneNumber, ProjectId, Timestamp, normalize};
 
 use super::ClusterRouting;
@@ -138,7 +138,11 @@ impl<'a> ProjectSearch<'a> {
     }
 
     fn is_operators(&self, trunk: &InboundTrunk) -> bool {
-        self.routing.catalog().inbound_trunk(&trunk.id).is_some()
+        self.routing
+            .default
+            .catalog()
+            .inbound_trunk(&trunk.id)
+            .is_some()
     }
 
     fn by_number(&self) -> Option<ProjectId> {
@@ -147,7 +151,7 @@ impl<'a> ProjectSearch<'a> {
             return of_to.map(|owner| owner.project);
         };
         // A carrier at which the operator registers has the same Request-URI for the numbers of all projects.
-        if self.routing.catalog().registers_as(target) {
+        if self.routing.default.catalog().registers_as(target) {
             return Some(of_to.map_or(ProjectId::DEFAULT, |owner| owner.project));
         }
         // Some registrars drop the parameter that names the project, and another project may have listed the registered user.
@@ -260,6 +264,7 @@ impl<'a> ProjectSearch<'a> {
         let is_listed = claim.is_listed()
             || self
                 .routing
+                .default
                 .catalog()
                 .inbound_trunks_of_number(&claim.number)
                 .next()
@@ -294,7 +299,7 @@ impl<'a> ProjectSearch<'a> {
         claim.project.is_default() || self.catalog(claim).has_reserved(&claim.number)
     }
 
-    fn catalog(&self, claim: &Claim<'_>) -> &'a Catalog {
+    fn catalog(&self, claim: &Claim<'_>) -> &'a ProjectCatalog {
         self.routing.matcher(claim.project).catalog()
     }
 

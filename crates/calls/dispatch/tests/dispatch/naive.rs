@@ -3,7 +3,9 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use tandem_catalog::{Actor, Catalog, Command, Draft, Facts, Object, decide, plan};
+use tandem_catalog::{
+    Actor, ClusterCatalog, Command, Draft, Facts, Object, ProjectCatalog, decide, plan,
+};
 use tandem_dispatch::directory::NumberDirectory;
 use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict};
 use tandem_model::{
@@ -170,7 +172,7 @@ fn rule_spec(dice: &mut Dice, trunks: &[TrunkId]) -> DispatchRuleSpec {
     }
 }
 
-fn command(dice: &mut Dice, catalog: &Catalog) -> Command {
+fn command(dice: &mut Dice, catalog: &ProjectCatalog) -> Command {
     let trunks: Vec<TrunkId> = catalog
         .inbound_trunks()
         .map(|trunk| trunk.id.clone())
@@ -220,7 +222,7 @@ fn rejection(rule: &DispatchRule, attempt: &Attempt<'_>) -> Option<Refusal> {
 
 /// The trunk of a call, by a linear search.
 fn naive_trunk<'a>(
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     attempt: &Attempt<'_>,
 ) -> Result<Option<&'a Arc<InboundTrunk>>, Refusal> {
     let of_number = |trunk: &&Arc<InboundTrunk>| {
@@ -276,7 +278,7 @@ fn naive_trunk<'a>(
 
 /// The rule of a call, by a linear search.
 fn naive_rule<'a>(
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     trunk: Option<&Arc<InboundTrunk>>,
     attempt: &Attempt<'_>,
 ) -> Result<Option<&'a Arc<DispatchRule>>, Refusal> {
@@ -337,7 +339,7 @@ fn naive_rule<'a>(
     }
 }
 
-fn naive(catalog: &Catalog, setting: CallsWithoutTrunk, attempt: &Attempt<'_>) -> Verdict {
+fn naive(catalog: &ProjectCatalog, setting: CallsWithoutTrunk, attempt: &Attempt<'_>) -> Verdict {
     let trunk = match naive_trunk(catalog, attempt) {
         Err(refusal) => return Verdict::Refuse(refusal),
         Ok(trunk) => trunk,
@@ -434,7 +436,7 @@ fn index_agrees_with_linear_matcher() {
     for seed in 1..=50 {
         let mut dice = Dice(seed);
         let setting = *dice.pick(&SETTINGS);
-        let mut catalog = Catalog::default();
+        let mut cluster = ClusterCatalog::default();
         let mut matcher = Matcher::new().with_calls_without_trunk(setting);
         let mut routing = Routing::new(Arc::default(), Arc::new(matcher.clone()));
         for _ in 0..60 {
@@ -446,14 +448,15 @@ fn index_agrees_with_linear_matcher() {
                 comment: "".into(),
                 expected_revision: None,
             };
-            let command = command(&mut dice, &catalog);
-            let Ok(envelope) = decide(&catalog, &command, facts) else {
+            let command = command(&mut dice, cluster.default_project());
+            let Ok(envelope) = decide(&cluster, &command, facts) else {
                 continue;
             };
-            catalog.apply(&envelope);
+            cluster.apply(&envelope);
+            let catalog = Arc::clone(cluster.default_project());
             matcher.apply(catalog.revision(), &envelope.events);
             let rebuilt = Matcher::from_catalog(&catalog).with_calls_without_trunk(setting);
-            routing = routing.with_catalog(catalog.clone());
+            routing = routing.with_catalog(Arc::clone(&catalog));
             for index in 0..60 {
                 let called = *dice.pick(&CALLED);
                 let caller = *dice.pick(&CALLERS);
@@ -532,7 +535,7 @@ fn long_list(dice: &mut Dice, owner: u128) -> Vec<PhoneNumber> {
 }
 
 /// Some of two trunks and two rules, which may take each other's numbers.
-fn draft_of_large_objects(dice: &mut Dice, catalog: &Catalog) -> Draft {
+fn draft_of_large_objects(dice: &mut Dice, catalog: &ProjectCatalog) -> Draft {
     let trunks = [0, 1].map(TrunkId::from_random);
     let stamps = Stamps::default();
     let mut draft = Draft::default();
@@ -574,7 +577,7 @@ fn draft_of_large_objects(dice: &mut Dice, catalog: &Catalog) -> Draft {
 #[test]
 fn large_objects_follow_their_changes() {
     let mut dice = Dice(1);
-    let mut catalog = Catalog::default();
+    let mut catalog = ProjectCatalog::default();
     let mut matcher = Matcher::new();
     let mut entered = 0;
     for step in 0..300 {

@@ -1,6 +1,6 @@
 //! Numbers match in different spellings.
 
-use tandem_catalog::{Actor, Catalog, Command, Facts, decide};
+use tandem_catalog::{Actor, ClusterCatalog, Command, Facts, decide};
 use tandem_dispatch::{Attempt, Matcher, PinInput};
 use tandem_model::{
     AllowedAddress, Auth, CountryCode, DispatchRuleSpec, EventId, InboundTrunkSpec,
@@ -62,7 +62,7 @@ fn attempt<'a>(caller: &'a str, called: &'a str) -> Attempt<'a> {
 
 /// A catalog, a matcher that is updated with each event, and a counter for ids.
 #[derive(Default)]
-struct World(Catalog, Matcher, u128);
+struct World(ClusterCatalog, Matcher, u128);
 
 impl World {
     fn run(&mut self, command: &Command) {
@@ -110,9 +110,14 @@ impl World {
     }
 
     fn create(&mut self, spec: InboundTrunkSpec) -> TrunkId {
-        let known: Vec<TrunkId> = self.0.inbound_trunks().map(|one| one.id.clone()).collect();
+        let known: Vec<TrunkId> = self
+            .0
+            .default_project()
+            .inbound_trunks()
+            .map(|one| one.id.clone())
+            .collect();
         self.run(&Command::CreateInboundTrunk(Box::new(spec)));
-        let mut trunks = self.0.inbound_trunks();
+        let mut trunks = self.0.default_project().inbound_trunks();
         let new = trunks.find(|trunk| !known.contains(&trunk.id));
         new.expect("it was created").id.clone()
     }
@@ -143,7 +148,11 @@ impl World {
         let attempt = attempt(caller, called);
         let code = |matcher: &Matcher| matcher.evaluate(&attempt).verdict.code();
         let followed = code(&self.1);
-        assert_eq!(followed, code(&Matcher::from_catalog(&self.0)), "{called}");
+        assert_eq!(
+            followed,
+            code(&Matcher::from_catalog(self.0.default_project())),
+            "{called}"
+        );
         followed
     }
 }

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use tandem_catalog::{Catalog, Event};
+use tandem_catalog::{Event, ProjectCatalog};
 use tandem_dispatch::placement::{
     DecidingNode, GatewayState, GatewayView, Load, Outcome, Placed, PlacementReason,
     PlacementRequest, place, place_inbound,
 };
 use tandem_model::{
     CountryCode, CountryRoute, CountryRouteSpec, Destination, ReasonCode, Region, Residency,
-    Revision, RoutePolicy, Stamps,
+    RoutePolicy, Stamps,
 };
 
 use RoutePolicy::{FallBack, NeverLeave};
@@ -26,7 +26,7 @@ fn country(text: &str) -> CountryCode {
     CountryCode::try_new(text).expect("a country")
 }
 
-fn table(entries: &[(&str, &[&str], RoutePolicy)]) -> Catalog {
+fn table(entries: &[(&str, &[&str], RoutePolicy)]) -> ProjectCatalog {
     let entries = entries.iter().map(|(destination, regions, policy)| {
         Event::CountryRouteSet(Arc::new(CountryRoute {
             destination: Destination::try_new(destination).expect("a destination"),
@@ -37,7 +37,7 @@ fn table(entries: &[(&str, &[&str], RoutePolicy)]) -> Catalog {
             },
         }))
     });
-    Catalog::restored(Revision(1), entries)
+    ProjectCatalog::default().assuming(&Vec::from_iter(entries))
 }
 
 fn ready(calls: u32) -> GatewayState {
@@ -208,7 +208,7 @@ fn preferred_region_must_be_allowed() {
         gateway(2, "uk", ready(0)),
         gateway(3, "us", ready(0)),
     ];
-    let place = |table: &Catalog, country, preferred: &str| {
+    let place = |table: &ProjectCatalog, country, preferred: &str| {
         let preferred = region(preferred);
         let wanted = PlacementRequest {
             region: Some(&preferred),
@@ -220,7 +220,7 @@ fn preferred_region_must_be_allowed() {
     assert_eq!(place(&table, "DE", "uk"), (2, PlacementReason::Preferred));
     assert_eq!(place(&table, "DE", "us"), (1, PlacementReason::Entry));
     assert_eq!(place(&table, "FR", "us"), (3, PlacementReason::Preferred));
-    let open = Catalog::default();
+    let open = ProjectCatalog::default();
     assert_eq!(place(&open, "", "eu"), (1, PlacementReason::Preferred));
     assert_eq!(place(&open, "", "us"), (3, PlacementReason::Preferred));
     assert_eq!(
@@ -231,7 +231,7 @@ fn preferred_region_must_be_allowed() {
 
 #[test]
 fn gateway_serves_only_its_countries() {
-    let table = Catalog::default();
+    let table = ProjectCatalog::default();
     let mut gateways = [gateway(1, "us", ready(0)), gateway(2, "us", ready(90))];
     gateways[0].countries = vec![country("DE")];
     let node = |wanted| chosen(&place(&table, &to(wanted), &gateways, &here())).0;
@@ -275,13 +275,13 @@ fn overloaded_gateway_is_skipped() {
         ..Load::default()
     });
     let gateways = [gateway(1, "us", overloaded), gateway(2, "us", ready(99))];
-    let placed = place(&Catalog::default(), &to(""), &gateways, &here());
+    let placed = place(&ProjectCatalog::default(), &to(""), &gateways, &here());
     assert_eq!(chosen(&placed).0, 2);
 }
 
 #[test]
 fn least_loaded_gateway_wins() {
-    let table = Catalog::default();
+    let table = ProjectCatalog::default();
     let busy = GatewayState::Ready(Load {
         calls: 0,
         most_calls: 100,
@@ -311,7 +311,7 @@ fn calls_spread_over_equal_gateways() {
             call: &call,
             source_ip: None,
         };
-        let placed = place(&Catalog::default(), &wanted, &gateways, &here());
+        let placed = place(&ProjectCatalog::default(), &wanted, &gateways, &here());
         counts[chosen(&placed).0 as usize - 1] += 1;
     }
     assert!(

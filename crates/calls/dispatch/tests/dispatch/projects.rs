@@ -130,9 +130,13 @@ impl Cluster {
         };
         let envelope = decide(&cluster, command, facts)?;
         cluster.apply(&envelope);
+        let operator = self
+            .0
+            .of_project(OPERATOR)
+            .with_catalog(Arc::clone(cluster.default_project()));
         self.0 = self
             .0
-            .updated(self.0.of_project(OPERATOR).with_catalog(cluster));
+            .updated(Arc::new(cluster), Arc::new(operator.matcher().clone()));
         Ok(envelope.events)
     }
 

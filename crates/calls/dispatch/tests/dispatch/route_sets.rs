@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_catalog::{Catalog, Event};
+use tandem_catalog::{ClusterCatalog, Event, ProjectCatalog};
 use tandem_dispatch::route_sets::{all_trunks, called_number, trunks_of};
 use tandem_dispatch::{AttemptOutcome, CircuitBreaker, LineGroups};
 use tandem_model::{
@@ -30,7 +30,7 @@ fn route(prefix: &str, targets: &[(&str, u16, u16)]) -> PrefixRoute {
 }
 
 /// The German trunks `a` to `d`, and the sets `set` and `inner`.
-fn catalog(routes: Vec<PrefixRoute>) -> Catalog {
+fn catalog(routes: Vec<PrefixRoute>) -> ProjectCatalog {
     let trunks = ["a", "b", "c", "d"].map(|name| {
         Event::OutboundTrunkCreated(Arc::new(OutboundTrunk {
             id: id(name),
@@ -53,10 +53,10 @@ fn catalog(routes: Vec<PrefixRoute>) -> Catalog {
             },
         }))
     });
-    Catalog::restored(Revision(1), trunks.into_iter().chain(sets))
+    ProjectCatalog::default().assuming(&Vec::from_iter(trunks.into_iter().chain(sets)))
 }
 
-fn order(catalog: &Catalog, dialled: &str, turn: u64) -> String {
+fn order(catalog: &ProjectCatalog, dialled: &str, turn: u64) -> String {
     let set = catalog.route_set(&id("set")).expect("the set");
     let number = called_number(catalog, set, &PhoneNumber::new(dialled));
     let trunks = trunks_of(catalog, set, &number, turn);
@@ -205,7 +205,7 @@ fn line_groups(routes: &[&[&str]]) -> Vec<String> {
             ..RouteSetSpec::default()
         },
     }));
-    let groups = LineGroups::of(&Catalog::restored(Revision(1), trunks.chain([set])));
+    let groups = LineGroups::of(&ClusterCatalog::restored(Revision(1), trunks.chain([set])));
     let mut by_key = BTreeMap::<String, String>::new();
     for name in lines {
         let key = groups.key(&id(name)).to_owned();

@@ -118,7 +118,7 @@ impl Authenticator {
         let project = self
             .services
             .plane
-            .catalog()
+            .cluster_catalog()
             .projects()
             .of_object(account.id.as_str());
         let Some(sender) = self.authenticate_account(project, request, edge, endpoint, now) else {

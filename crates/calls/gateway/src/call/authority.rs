@@ -178,7 +178,7 @@ pub(super) fn challenge(
 /// its last settings.
 pub(super) fn current_trunk(inbound: &Inbound, services: &Services) -> Option<Arc<InboundTrunk>> {
     let admitted_by = inbound.trunk.as_ref()?;
-    let catalog = services.plane.catalog();
+    let catalog = services.plane.cluster_catalog();
     let current = catalog
         .containing(admitted_by.id.as_str())
         .inbound_trunk(&admitted_by.id);

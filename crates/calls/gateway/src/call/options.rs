@@ -234,11 +234,15 @@ impl<'a> CallProfile<'a> {
 
     /// The limits for this call, or for a transfer of it that `owner` requests.
     pub(super) fn toll_policy(&self, owner: &'a CallOwner, services: &Services) -> TollPolicy<'a> {
-        let catalog = services.plane.catalog_of(self.id.project());
+        let catalog = services.plane.cluster_catalog();
         match self.side {
-            Side::Inbound(inbound) => {
-                TollPolicy::of_inbound(inbound.trunk.as_deref(), &self.info.called, owner, &catalog)
-            }
+            Side::Inbound(inbound) => TollPolicy::of_inbound(
+                self.id.project(),
+                inbound.trunk.as_deref(),
+                &self.info.called,
+                owner,
+                &catalog,
+            ),
             Side::Outbound(outbound) => {
                 TollPolicy::of_request(outbound.request(), &catalog).with_owner(owner, &catalog)
             }
@@ -251,18 +255,18 @@ impl<'a> CallProfile<'a> {
         if project.is_default() {
             return None;
         }
-        let root = services.plane.catalog();
+        let cluster = services.plane.cluster_catalog();
         match self.side {
             Side::Inbound(_) if self.info.account.is_some() => None,
             Side::Inbound(inbound) => OperatorCarrier::from_inbound_call(
-                &root,
+                &cluster,
                 project,
                 inbound.trunk.as_ref().map(|trunk| &trunk.id),
                 &PhoneNumber::new(&self.info.called),
                 &services.guard.carriers_at(self.flow.peer),
             ),
             Side::Outbound(outbound) => OperatorCarrier::from_outbound_call(
-                &root,
+                cluster.default_project(),
                 outbound.request().dial.trunk_id.as_ref()?,
             ),
         }

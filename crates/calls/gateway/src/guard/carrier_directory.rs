@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_dispatch::destinations::OperatorCarriers;
 use tandem_model::ProjectId;
 use tandem_sip_io::Resolver;
@@ -74,16 +74,17 @@ impl CarrierDirectory {
         }
     }
 
-    /// The carriers of this root catalog, with the addresses that are known so far.
-    pub(super) fn carriers(&self, cluster: &Catalog) -> Arc<OperatorCarriers> {
+    /// The carriers of this catalog, with the addresses that are known so far.
+    pub(super) fn carriers(&self, cluster: &ClusterCatalog) -> Arc<OperatorCarriers> {
+        let operator = cluster.default_project();
         // The changes of other projects do not count, so they cannot make a SIP thread do this work.
-        let revision = cluster
+        let revision = operator
             .revision()
             .0
-            .saturating_sub(cluster.revisions_since_change());
+            .saturating_sub(operator.revisions_since_change());
         let mut state = lock(&self.state);
         if state.revision.replace(revision) != Some(revision) {
-            let carriers = OperatorCarriers::new(cluster)
+            let carriers = OperatorCarriers::new(operator)
                 .with_redirections(&self.redirect_hosts, state.redirected.to_vec())
                 .with_addresses(|server| {
                     let resolved = state.resolved.get(&name(server))?;
@@ -95,10 +96,10 @@ impl CarrierDirectory {
         Arc::clone(&state.carriers)
     }
 
-    /// Looks up the names that are new or due, in the root catalog as it is after any earlier round.
+    /// Looks up the names that are new or due, in the catalog as it is after any earlier round.
     pub(super) async fn refresh(
         &self,
-        cluster: impl Fn() -> Arc<Catalog> + Send,
+        cluster: impl Fn() -> Arc<ClusterCatalog> + Send,
         resolver: &Resolver,
     ) {
         let _round = self.round.lock().await;
@@ -112,7 +113,7 @@ impl CarrierDirectory {
     }
 
     /// Also forgets the names that no trunk has any more.
-    fn due_servers(&self, cluster: &Catalog) -> Vec<Destination> {
+    fn due_servers(&self, cluster: &ClusterCatalog) -> Vec<Destination> {
         let carriers = self.carriers(cluster);
         let now = Instant::now();
         let mut state = lock(&self.state);

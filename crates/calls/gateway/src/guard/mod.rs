@@ -9,7 +9,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::destinations::{
     AssertedNumbers, ChosenBy, DestinationPolicy, OperatorCarriers, Restriction,
@@ -274,8 +274,8 @@ impl DestinationGuard {
         Ok(allowed)
     }
 
-    fn cluster(&self) -> Arc<Catalog> {
-        self.plane.catalog_of(ProjectId::DEFAULT)
+    fn cluster(&self) -> Arc<ClusterCatalog> {
+        self.plane.cluster_catalog()
     }
 
     /// The same `Arc` for as long as the operator's trunks and their addresses stay the same.
@@ -297,7 +297,7 @@ pub(crate) fn refused_for_peer(
     refused.with_untrusted_source(source.peer.ip())
 }
 
-fn is_lent(request: &OutboundRequest, catalog: &Catalog) -> bool {
+fn is_lent(request: &OutboundRequest, catalog: &ProjectCatalog) -> bool {
     request
         .dial
         .trunk_id
@@ -308,7 +308,7 @@ fn is_lent(request: &OutboundRequest, catalog: &Catalog) -> bool {
 fn asserted_numbers(
     request: &OutboundRequest,
     refer: Option<&ReferRequest>,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> AssertedNumbers {
     let dial = &request.dial;
     let mut asserted = AssertedNumbers::new(

@@ -111,9 +111,12 @@ impl Phones {
             return Err(Refusal::UNAVAILABLE);
         }
         let plane = &self.services.plane;
-        let project = plane.catalog().projects().of_object(account.id.as_str());
+        let project = plane
+            .cluster_catalog()
+            .projects()
+            .of_object(account.id.as_str());
         let refused = refused_for_peer(project, flow, endpoint);
-        let revision = plane.catalog().revision();
+        let revision = plane.cluster_catalog().revision();
         let now = tandem_telemetry::now();
         let registry = &self.services.phones;
         let (bindings, change) = registry.with_locations(|locations| {

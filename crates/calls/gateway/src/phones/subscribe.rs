@@ -120,7 +120,7 @@ impl Phones {
         let project = self
             .services
             .plane
-            .catalog()
+            .cluster_catalog()
             .projects()
             .of_object(subscriber.id.as_str());
         let dialog = Dialog::uas(request, &tag, flow)
@@ -173,7 +173,7 @@ impl Phones {
     fn notify_subscribers(&mut self, endpoint: &mut Endpoint, now: Instant) {
         let plane = &self.services.plane;
         let is_draining = self.is_draining;
-        let catalog = plane.catalog();
+        let catalog = plane.cluster_catalog();
         let presence = |subscription: &Subscription| {
             let catalog = catalog.containing(subscription.subscriber.as_str());
             let subscriber = catalog.accounts().by_id(subscription.subscriber.as_str());

@@ -10,7 +10,7 @@ use tandem_call_log::{
     CallDetails, CallRecord, CallState, Direction, MediaReport, Parties, PeerKind, Times,
     VerdictRecord,
 };
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{Decision, PinInput, Verdict};
 use tandem_model::{CallId, DispatchRule, PhoneNumber, ReasonCode};
 use tandem_outbound::OutboundRequest;
@@ -192,7 +192,7 @@ pub(crate) fn anonymize(record: &mut CallRecord) {
 }
 
 /// The other end of a call that is being answered. `root` is the catalog of the default project.
-pub(crate) fn peer_kind(record: &CallRecord, flow: Flow, root: &Catalog) -> PeerKind {
+pub(crate) fn peer_kind(record: &CallRecord, flow: Flow, root: &ProjectCatalog) -> PeerKind {
     // Both may have a trunk, yet use no carrier: a phone that dials a trunk's number, and the call with which this node
     // reaches itself in an attended transfer.
     if record.account().is_some() || flow.peer == flow.local {

@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use ring::digest::{SHA256, digest};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{
     AgentDispatch, Attributes, CallId, DispatchRule, Fallback, RuleAttributes, RuleKind, attribute,
@@ -51,7 +51,7 @@ pub(crate) fn with_answer(
 pub(crate) fn check_target(
     rule: &DispatchRule,
     answer: &Answer,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Result<(), BadAnswer> {
     let policy = rule.spec.attributes.routing_policy();
     let target = policy.and_then(|policy| policy.forward.as_ref());

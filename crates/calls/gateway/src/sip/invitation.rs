@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::Entry;
 use tandem_dispatch::parties::{OutboundCall, Parties, with_plus_for_twilio};
 use tandem_model::{CallId, attribute};
@@ -66,7 +66,11 @@ pub(crate) fn invitation(
 }
 
 /// The parties of a request, as its trunk writes them.
-pub(crate) fn parties(request: &OutboundRequest, catalog: &Catalog, gateway_host: &str) -> Parties {
+pub(crate) fn parties(
+    request: &OutboundRequest,
+    catalog: &ProjectCatalog,
+    gateway_host: &str,
+) -> Parties {
     let dial = &request.dial;
     let call = OutboundCall {
         called: &dial.number,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{NumberBlock, OutboundTrunk, ReasonCode};
 use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_usage::Denied;
@@ -11,7 +11,7 @@ use tandem_usage::Denied;
 const ALLOWED_HEADERS: [&str; 4] = ["Privacy", "Referred-By", "Replaces", "User-to-User"];
 
 /// Checks that a call over a lent trunk shows a reserved number, and goes where the operator has set. Other calls pass.
-pub(super) fn check(request: &OutboundRequest, catalog: &Catalog) -> Result<(), Denied> {
+pub(super) fn check(request: &OutboundRequest, catalog: &ProjectCatalog) -> Result<(), Denied> {
     let dial = &request.dial;
     let id = dial.trunk_id.as_ref().filter(|id| catalog.is_lent(id));
     let Some(lent) = id.and_then(|id| catalog.outbound_trunk(id)) else {

@@ -45,7 +45,7 @@ pub(crate) async fn reserve_attempt(
     usage: &Usage,
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
+    let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
     check_request(&policy, request)?;
     usage.reserve(&request.call, &policy.budgets()).await
 }
@@ -56,15 +56,14 @@ pub(crate) fn check_attempt(
     usage: &Usage,
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
+    let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
     check_request(&policy, request)?;
     usage.check(&request.call, &policy.budgets())
 }
 
 /// Checks a call that goes on to another trunk of its route set, and counts it for that trunk.
 pub(crate) fn admit_attempt(services: &Services, request: &OutboundRequest) -> Result<(), Denied> {
-    let policy =
-        TollPolicy::of_request(request, &services.plane.catalog_of(request.call.project()));
+    let policy = TollPolicy::of_request(request, &services.plane.cluster_catalog());
     let destinations = check_request(&policy, request)?;
     let usage = &services.usage;
     usage.reroute(&request.call, &policy.budgets())?;
@@ -77,7 +76,7 @@ pub(crate) fn check_destination(
     plane: &ControlPlane,
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
+    let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
     check_request(&policy, request)
         .map(drop)
         .inspect_err(|denied| record_refusal(plane, request, denied))
@@ -106,7 +105,7 @@ pub(crate) fn admit_outbound(
         return Ok(());
     }
     let plane = &services.plane;
-    let policy = TollPolicy::of_request(request, &plane.catalog_of(request.call.project()));
+    let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
     let admitted = check_request(&policy, request).and_then(|destinations| {
         services.usage.admit(&request.call, &policy.budgets())?;
         note_destinations(services, &request.owner, &request.call, &destinations);
@@ -148,8 +147,7 @@ pub(crate) fn admit_inbound(
 /// Whether a call may follow a redirection to this URI. A refusal becomes a notice in its record.
 pub(crate) fn may_redirect(services: &Services, request: &OutboundRequest, uri: &[u8]) -> bool {
     let checked =
-        TollPolicy::of_request(request, &services.plane.catalog_of(request.call.project()))
-            .check_address(uri);
+        TollPolicy::of_request(request, &services.plane.cluster_catalog()).check_address(uri);
     note_outcome(services, &request.owner, &request.call, checked).is_ok()
 }
 

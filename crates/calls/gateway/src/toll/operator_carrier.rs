@@ -6,7 +6,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_dispatch::route_sets::{called_number, trunks_of};
 use tandem_model::{
     InboundTrunk, OutboundTrunk, OwnTrunks, PhoneNumber, ProjectId, ReasonCode, TrunkId,
@@ -26,7 +26,7 @@ pub(crate) struct OperatorCarrier {
 
 impl OperatorCarrier {
     /// `None` for a project's own trunk. A trunk that was withdrawn during the call still counts.
-    pub(crate) fn from_outbound_call(operator: &Catalog, trunk: &TrunkId) -> Option<Self> {
+    pub(crate) fn from_outbound_call(operator: &ProjectCatalog, trunk: &TrunkId) -> Option<Self> {
         operator.outbound_trunk(trunk).map(|trunk| Self {
             trunks: vec![Arc::clone(trunk)],
         })
@@ -34,13 +34,14 @@ impl OperatorCarrier {
 
     /// `None` for a project's own carrier. `at_peer` has the operator's outbound trunks at the caller's address.
     pub(crate) fn from_inbound_call(
-        operator: &Catalog,
+        cluster: &ClusterCatalog,
         project: ProjectId,
         trunk: Option<&TrunkId>,
         called: &PhoneNumber,
         at_peer: &[TrunkId],
     ) -> Option<Self> {
-        let own = operator.of_project(project);
+        let operator = cluster.default_project();
+        let own = cluster.view_or_closed(project);
         let inbound = trunk.and_then(|id| operator.inbound_trunk(id));
         let is_operators_number = inbound.is_some() || own.has_reserved(called);
         let has_own_account = own.project()?.spec.own_trunks == OwnTrunks::OperatorCarriers;
@@ -63,7 +64,7 @@ impl OperatorCarrier {
         })
     }
 
-    fn new<'a>(operator: &Catalog, ids: impl IntoIterator<Item = &'a TrunkId>) -> Self {
+    fn new<'a>(operator: &ProjectCatalog, ids: impl IntoIterator<Item = &'a TrunkId>) -> Self {
         Self {
             trunks: ids
                 .into_iter()
@@ -77,7 +78,7 @@ impl OperatorCarrier {
         &self,
         policy: &TollPolicy<'_>,
         transfer: &TransferRequest,
-        catalog: &Catalog,
+        catalog: &ProjectCatalog,
     ) -> Result<Option<Budget>, Denied> {
         lent_carrier::check_transfer(transfer, &self.trunks)?;
         let mut outcome = Ok(None);
@@ -104,7 +105,7 @@ impl OperatorCarrier {
 }
 
 /// The operator's outbound trunks whose IP address an inbound trunk lists.
-fn trunks_within(operator: &Catalog, inbound: &InboundTrunk) -> Vec<TrunkId> {
+fn trunks_within(operator: &ProjectCatalog, inbound: &InboundTrunk) -> Vec<TrunkId> {
     let is_listed = |ip: IpAddr| {
         inbound
             .spec
@@ -121,7 +122,7 @@ fn trunks_within(operator: &Catalog, inbound: &InboundTrunk) -> Vec<TrunkId> {
 
 /// A project that has a trunk only through route sets reaches only the numbers for which one of its sets has a route.
 fn check_route(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     trunk: &TrunkId,
     transfer: &TransferRequest,
 ) -> Result<(), Denied> {

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_model::{
     Account, AllowedDestinations, ApiKey, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
-    Project, ReasonCode, Role, TrunkId, TrunkOptions, UsageLimits, international,
+    Project, ProjectId, ReasonCode, Role, TrunkId, TrunkOptions, UsageLimits, international,
     international_prefix,
 };
 use tandem_outbound::OutboundRequest;
@@ -41,7 +41,8 @@ pub(crate) struct TollPolicy<'a> {
 }
 
 impl<'a> TollPolicy<'a> {
-    pub(crate) fn of_request(request: &'a OutboundRequest, catalog: &Catalog) -> Self {
+    pub(crate) fn of_request(request: &'a OutboundRequest, cluster: &ClusterCatalog) -> Self {
+        let catalog = &cluster.view_or_closed(request.call.project());
         let dial = &request.dial;
         let home = request.home_country(catalog);
         let caller_country = dial.from_number.country();
@@ -55,7 +56,7 @@ impl<'a> TollPolicy<'a> {
                 .account
                 .as_ref()
                 .and_then(|id| catalog.accounts().by_id(id.as_str()).cloned()),
-            key: key_of(&request.owner, catalog),
+            key: key_of(&request.owner, cluster),
             home: home.or(caller_country),
             caller_country,
             is_emergency: request.is_emergency,
@@ -182,39 +183,40 @@ impl<'a> TollPolicy<'a> {
 
     /// The policy for a transfer of a caller that has dialled `called` over this trunk.
     pub(crate) fn of_inbound(
+        project: ProjectId,
         trunk: Option<&'a InboundTrunk>,
         called: &str,
         owner: &'a CallOwner,
-        catalog: &Catalog,
+        cluster: &ClusterCatalog,
     ) -> Self {
         Self {
             trunk: trunk.map(|trunk| &trunk.id),
             route_set: None,
             options: trunk.and_then(|trunk| trunk.spec.options.as_deref()),
             owner,
-            key: key_of(owner, catalog),
+            key: key_of(owner, cluster),
             account: None,
             home: PhoneNumber::new(called).country(),
             caller_country: None,
             is_emergency: false,
-            project: catalog.project().cloned(),
+            project: cluster.view_or_closed(project).project().cloned(),
             carrier_refusal: None,
         }
     }
 
     /// The same policy with the limits of another owner, for a further call. That is no emergency call.
-    pub(crate) fn with_owner(self, owner: &'a CallOwner, catalog: &Catalog) -> Self {
+    pub(crate) fn with_owner(self, owner: &'a CallOwner, cluster: &ClusterCatalog) -> Self {
         Self {
             owner,
-            key: key_of(owner, catalog),
+            key: key_of(owner, cluster),
             is_emergency: false,
             ..self
         }
     }
 }
 
-fn key_of(owner: &CallOwner, catalog: &Catalog) -> Option<Arc<ApiKey>> {
-    catalog.api_keys().get(&owner.key).cloned()
+fn key_of(owner: &CallOwner, cluster: &ClusterCatalog) -> Option<Arc<ApiKey>> {
+    cluster.api_keys().get(&owner.key).cloned()
 }
 
 /// Checks that a list has one of these ids. An empty list allows all.

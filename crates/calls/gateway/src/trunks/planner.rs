@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_dispatch::destinations::OperatorCarriers;
 use tandem_dispatch::placement::{GatewayView, may_serve};
 use tandem_membership::nodes::Nodes;
@@ -121,7 +121,7 @@ impl PlannerTask {
                     ticks.tick().await;
                 }
             }
-            let catalog = self.nodes.plane().catalog();
+            let catalog = self.nodes.plane().cluster_catalog();
             let has_new_trunks = self.update_trunks(&catalog);
             if self.trunks.is_empty() && self.tasks.is_empty() && self.sent.is_empty() {
                 continue;
@@ -142,7 +142,7 @@ impl PlannerTask {
         }
     }
 
-    fn update_tasks(&mut self, catalog: &Catalog) {
+    fn update_tasks(&mut self, catalog: &ClusterCatalog) {
         let gateways = self.nodes.gateways();
         let own = self.nodes.plane().node_id();
         let mut duties = self.outbound.lines().duties(&self.trunks);
@@ -163,7 +163,7 @@ impl PlannerTask {
     }
 
     /// A new address of one of the operator's carriers may forbid a project's target.
-    fn update_carriers(&mut self, catalog: &Catalog) {
+    fn update_carriers(&mut self, catalog: &ClusterCatalog) {
         let carriers = (!catalog.projects().is_empty()).then(|| self.guard.carriers());
         self.is_outdated |=
             carriers.as_ref().map(Arc::as_ptr) != self.carriers.as_ref().map(Arc::as_ptr);
@@ -171,7 +171,7 @@ impl PlannerTask {
     }
 
     /// Returns whether the catalog or the silent trunks have changed.
-    fn update_trunks(&mut self, catalog: &Catalog) -> bool {
+    fn update_trunks(&mut self, catalog: &ClusterCatalog) -> bool {
         let health = self.outbound.trunk_chooser().health();
         let silent = health.follow_probes(catalog);
         let is_known = self.revision.replace(catalog.revision()) == Some(catalog.revision());
@@ -185,7 +185,7 @@ impl PlannerTask {
                 options.health_interval.is_some() || options.registration.is_some()
             })
         };
-        let monitored = |own: &Catalog| {
+        let monitored = |own: &ProjectCatalog| {
             let trunks = own
                 .outbound_trunks()
                 .map(|trunk| with_probes(trunk, &self.silent));
@@ -311,7 +311,12 @@ fn with_probes(trunk: &Arc<OutboundTrunk>, silent: &[TrunkId]) -> Arc<OutboundTr
 
 /// Whether the gateway `own` sends OPTIONS to a trunk. Every gateway that may call over the trunk does, because one may
 /// reach a provider that another cannot.
-fn probes(catalog: &Catalog, trunk: &OutboundTrunk, gateways: &[GatewayView], own: u64) -> bool {
+fn probes(
+    catalog: &ProjectCatalog,
+    trunk: &OutboundTrunk,
+    gateways: &[GatewayView],
+    own: u64,
+) -> bool {
     let spec = &trunk.spec;
     let has_interval = spec
         .options

@@ -16,7 +16,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_consensus::NodeId;
 use tandem_dispatch::LineGroups;
 use tandem_dispatch::placement::{GatewayState, GatewayView, Load, registrar_of};
@@ -128,7 +128,7 @@ impl Lines {
     /// unless the catalog and [`Self::duty_inputs`] are unchanged.
     #[must_use]
     pub fn duties(&self, trunks: &[Arc<OutboundTrunk>]) -> BTreeMap<TrunkId, LineDuty> {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().cluster_catalog();
         let gateways = self.candidates();
         let own = Choice::Own {
             is_informed: self.is_informed(&gateways),
@@ -170,7 +170,7 @@ impl Lines {
     /// The gateway that calls over a stored trunk must leave from. Never waits, so SIP threads may ask.
     #[must_use]
     pub fn gateway_of(&self, trunk: &TrunkId) -> LineGateway {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().cluster_catalog();
         let Some(line) = catalog
             .containing(trunk.as_str())
             .outbound_trunk(trunk)
@@ -204,7 +204,7 @@ impl Lines {
     /// Whether a line is registered from a floating address of this node. Its Contact then stays valid without this node.
     #[must_use]
     pub fn has_floating_contact(&self, line: &TrunkId) -> bool {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().cluster_catalog();
         catalog
             .containing(line.as_str())
             .outbound_trunk(line)
@@ -218,7 +218,7 @@ impl Lines {
 
     /// Whether a stored trunk is a line that no running gateway has registered.
     pub(crate) fn is_down(&self, trunk: &TrunkId) -> bool {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().cluster_catalog();
         let is_line = catalog
             .containing(trunk.as_str())
             .outbound_trunk(trunk)
@@ -303,7 +303,7 @@ impl Lines {
     /// The gateway that should register a line.
     fn chosen(
         &self,
-        catalog: &Catalog,
+        catalog: &ClusterCatalog,
         line: &OutboundTrunk,
         gateways: &[GatewayView],
     ) -> Option<NodeId> {

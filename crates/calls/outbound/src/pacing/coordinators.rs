@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, GatewayView, Load, registrar_of};
 use tandem_membership::nodes::Nodes;
@@ -44,12 +44,12 @@ impl Coordinators {
     }
 
     /// `None` without a cluster, and if no gateway is ready. Each node then has its own queue.
-    pub(super) fn of(&self, catalog: &Catalog, trunk: &TrunkId) -> Option<NodeId> {
+    pub(super) fn of(&self, catalog: &ClusterCatalog, trunk: &TrunkId) -> Option<NodeId> {
         choose(catalog, trunk, &self.ready)
     }
 
     /// The end of the pause after the last change of a trunk's coordinator.
-    pub(super) fn pause_of(&self, catalog: &Catalog, trunk: &TrunkId) -> Option<Instant> {
+    pub(super) fn pause_of(&self, catalog: &ClusterCatalog, trunk: &TrunkId) -> Option<Instant> {
         let current = self.of(catalog, trunk);
         let mut earlier = self.earlier.iter();
         let (_, end) = earlier.rfind(|(ready, _)| choose(catalog, trunk, ready) != current)?;
@@ -58,7 +58,7 @@ impl Coordinators {
 }
 
 /// The gateway that would register the trunk, which is in the region of its calls.
-fn choose(catalog: &Catalog, trunk: &TrunkId, ready: &[GatewayView]) -> Option<NodeId> {
+fn choose(catalog: &ClusterCatalog, trunk: &TrunkId, ready: &[GatewayView]) -> Option<NodeId> {
     let catalog = catalog.containing(trunk.as_str());
     let stored = catalog.outbound_trunk(trunk);
     let country = stored.and_then(|stored| stored.spec.destination_country);

@@ -228,7 +228,7 @@ impl Pacer {
     fn coordinator(&self, trunk: &TrunkId) -> NodeId {
         let plane = self.nodes.plane();
         let coordinators = self.queues.watch_coordinators();
-        let chosen = coordinators.borrow().of(&plane.catalog(), trunk);
+        let chosen = coordinators.borrow().of(&plane.cluster_catalog(), trunk);
         chosen.unwrap_or_else(|| plane.node_id())
     }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_membership::nodes::{HEARTBEAT_INTERVAL, Nodes};
 use tandem_model::{CallId, Revision, TrunkId};
 use tandem_peers::{Sender, upgrade};
@@ -148,7 +148,7 @@ impl Queues {
 
     /// Returns the time of the next turn.
     fn grant_due(&self, now: Instant) -> Option<Instant> {
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().cluster_catalog();
         let mut trunks = lock(&self.trunks);
         trunks.retain(|id, trunk| {
             self.update(id, trunk, &catalog);
@@ -166,7 +166,7 @@ impl Queues {
     }
 
     /// Follows changes of the rate and of the coordinator, and drops the calls whose requesters have gone.
-    fn update(&self, id: &TrunkId, trunk: &mut TrunkQueue, catalog: &Catalog) {
+    fn update(&self, id: &TrunkId, trunk: &mut TrunkQueue, catalog: &ClusterCatalog) {
         if catalog.revision() > trunk.revision
             && let Some(stored) = catalog.containing(id.as_str()).outbound_trunk(id)
         {

@@ -133,7 +133,7 @@ impl PhoneRegistry {
 
     fn due_nodes(&self) -> Vec<NodeId> {
         // A cluster without accounts opens no connections for phones.
-        if !self.plane.catalog().has_any_account() {
+        if !self.plane.cluster_catalog().has_any_account() {
             return Vec::new();
         }
         self.with_exchange(|exchange, _| exchange.due_nodes().collect())

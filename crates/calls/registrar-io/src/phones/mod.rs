@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_consensus::NodeId;
 use tandem_control_plane::ControlPlane;
 use tandem_membership::nodes::Nodes;
@@ -58,7 +58,7 @@ struct State {
     exchange: Exchange,
 }
 
-struct CatalogDirectory(Arc<Catalog>);
+struct CatalogDirectory(Arc<ClusterCatalog>);
 
 impl Directory for CatalogDirectory {
     fn revision(&self) -> Revision {
@@ -160,7 +160,7 @@ impl PhoneRegistry {
         role: DialogRole,
         state: DialogState,
     ) {
-        let revision = self.plane.catalog().revision();
+        let revision = self.plane.cluster_catalog().revision();
         self.with_locations(|locations| {
             locations.set_dialog(account, revision, call, role, state, now())
         });
@@ -170,7 +170,7 @@ impl PhoneRegistry {
     pub async fn set_messages(&self, account: &AccountId, messages: MessageSummary) {
         // The new counts must supersede those of a node whose clock is ahead.
         self.look_up(std::slice::from_ref(account)).await;
-        let revision = self.plane.catalog().revision();
+        let revision = self.plane.cluster_catalog().revision();
         let change = self.with_locations(|locations| {
             locations.set_messages(account, revision, messages, now());
             locations.cursor().since
@@ -220,6 +220,6 @@ impl PhoneRegistry {
     }
 
     fn directory(&self) -> CatalogDirectory {
-        CatalogDirectory(self.plane.catalog())
+        CatalogDirectory(self.plane.cluster_catalog())
     }
 }

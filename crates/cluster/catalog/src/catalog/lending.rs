@@ -1,17 +1,20 @@
-//! Looks up the carriers that the operator has lent to a project, and keeps the project's copies of them current.
+//! Looks up the carriers that the operator has lent to a project.
 
 use std::sync::Arc;
 
-use tandem_model::{InboundTrunk, OutboundTrunk, PhoneNumber, Project, RouteSet, TrunkId};
+use tandem_model::{InboundTrunk, OutboundTrunk, PhoneNumber, RouteSet, TrunkId};
 
-use crate::lent::LentCarriers;
-use crate::{Catalog, Object, ObjectId};
+use super::changed_keys;
+use crate::{Object, ObjectId, ProjectCatalog};
 
-impl Catalog {
+impl ProjectCatalog {
     /// The catalog as its project may read it: without the headers of lent trunks.
     #[must_use]
-    pub fn redacted(mut self) -> Self {
-        self.lent = Arc::clone(&self.lent_redacted);
+    pub fn redacted(mut self: Arc<Self>) -> Arc<Self> {
+        // The default project borrows nothing, and its catalog is shared, so a change would copy it.
+        if self.project.is_some() {
+            Arc::make_mut(&mut self).lent = Arc::clone(&self.lent_redacted);
+        }
         self
     }
 
@@ -90,30 +93,13 @@ impl Catalog {
             .or_else(|| self.object(&ObjectId::RouteSet(id.clone())))
     }
 
-    /// The projects to which this root catalog lends a trunk or route set.
-    pub(crate) fn borrowers<'a>(
+    /// The ids of the trunks and route sets that differ in `other`.
+    pub(super) fn changed_carriers<'a>(
         &'a self,
-        id: &'a TrunkId,
-    ) -> impl Iterator<Item = &'a Arc<Project>> {
-        self.of_each_project()
-            .skip(1)
-            .filter(move |catalog| catalog.lent.depends_on(id))
-            .filter_map(Self::project)
-    }
-
-    /// Passes a change of a trunk or route set on to the projects that have borrowed it.
-    pub(super) fn update_borrowers(&mut self, id: &TrunkId) {
-        let borrowers: Vec<_> = self.borrowers(id).cloned().collect();
-        for project in borrowers {
-            self.lend_carriers(&project);
-        }
-    }
-
-    pub(super) fn lend_carriers(&mut self, project: &Project) {
-        let lent = LentCarriers::new(&project.spec, |id| self.carrier(id));
-        if let Some(catalog) = self.projects.catalog_mut(project.id) {
-            catalog.lent_redacted = Arc::new(lent.redacted());
-            catalog.lent = Arc::new(lent);
-        }
+        other: &'a Self,
+    ) -> impl Iterator<Item = &'a TrunkId> {
+        changed_keys(&self.inbound_trunks, &other.inbound_trunks)
+            .chain(changed_keys(&self.outbound_trunks, &other.outbound_trunks))
+            .chain(changed_keys(&self.route_sets, &other.route_sets))
     }
 }

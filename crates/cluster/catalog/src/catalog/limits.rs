@@ -3,9 +3,9 @@
 //! A project may be above a limit that the operator has lowered. It can then make the changes that add nothing.
 
 use crate::rule_work::object_work;
-use crate::{Catalog, Event, Refusal};
+use crate::{Event, ProjectCatalog, Refusal};
 
-impl Catalog {
+impl ProjectCatalog {
     /// Rejects events that would take the project beyond a limit.
     pub(crate) fn check_limits(&self, events: &[Event]) -> Result<(), Refusal> {
         let Some(project) = self.project() else {

@@ -1,22 +1,18 @@
-//! The projects of a cluster, each with a catalog of its own.
-//!
-//! The *root* catalog is that of the default project. It also has the settings of the whole cluster, and all other
-//! projects. [`Catalog::of_project`] gives one project's catalog, from which no other can be reached. So code that
-//! takes a catalog needs no filter, and an id of another project is one that does not exist.
+//! The projects of the operator's customers, each with a catalog of its own, and the indexes over all of them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use imbl::OrdMap;
-use imbl::ordmap::DiffItem;
+
 use tandem_model::{
-    ApiKeyId, NumberDiff, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Residency,
-    Revision, Timestamp, normalize,
+    NumberDiff, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Timestamp, normalize,
 };
 
+use super::changed_keys;
 use crate::number_owners::{NumberOwners, Pattern};
-use crate::object::stamps;
-use crate::{Catalog, Event, ObjectId, ProjectEvent};
+
+use crate::{Event, ObjectId, ProjectCatalog, ProjectEvent};
 
 /// All projects but the default one. Cloning it is cheap.
 #[derive(Clone, Default, Debug)]
@@ -36,7 +32,7 @@ pub struct Projects {
 
 /// A project's catalog, which is equal only to its clones.
 #[derive(Clone, Debug)]
-struct Shared(Arc<Catalog>);
+struct Shared(Arc<ProjectCatalog>);
 
 impl PartialEq for Shared {
     fn eq(&self, other: &Self) -> bool {
@@ -51,12 +47,12 @@ impl Projects {
     /// The project of this id; `None` also for the default project.
     #[must_use]
     pub fn get(&self, id: ProjectId) -> Option<&Arc<Project>> {
-        self.by_id.get(&id)?.0.project()
+        self.catalog(id)?.project()
     }
 
     /// The projects by ascending id.
     pub fn iter(&self) -> impl Iterator<Item = &Arc<Project>> {
-        self.catalogs().filter_map(Catalog::project)
+        self.catalogs().filter_map(ProjectCatalog::project)
     }
 
     /// The projects that have this id, or else this name, among those that are visible. An open project hides closed ones.
@@ -119,7 +115,15 @@ impl Projects {
     /// The project of a trunk, route set, rule, webhook or account; the default project for any other id.
     #[must_use]
     pub fn of_object(&self, id: &str) -> ProjectId {
-        self.by_object.get(id).copied().unwrap_or_default()
+        self.owner_of(id).unwrap_or_default()
+    }
+
+    pub(super) fn owner_of(&self, id: &str) -> Option<ProjectId> {
+        self.by_object.get(id).copied()
+    }
+
+    pub(super) fn has_any_account(&self) -> bool {
+        self.accounts > 0
     }
 
     /// Whether no event has changed this project between these projects and `other`. It may also be `false` for equal
@@ -132,11 +136,7 @@ impl Projects {
     /// The projects whose settings or objects differ in `other`. If one was made from the other, the time depends only
     /// on their number.
     pub fn changed_in<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = ProjectId> {
-        self.by_id.diff(&other.by_id).map(|item| match item {
-            DiffItem::Add(id, _)
-            | DiffItem::Remove(id, _)
-            | DiffItem::Update { new: (id, _), .. } => *id,
-        })
+        changed_keys(&self.by_id, &other.by_id).copied()
     }
 
     /// Another project that keeps `project` from owning a number, prefix or range.
@@ -146,11 +146,15 @@ impl Projects {
             .or_else(|| self.extensions.rival(project, entry))
     }
 
-    fn catalogs(&self) -> impl Iterator<Item = &Catalog> {
+    pub(super) fn catalog(&self, id: ProjectId) -> Option<&ProjectCatalog> {
+        Some(&self.by_id.get(&id)?.0)
+    }
+
+    pub(super) fn catalogs(&self) -> impl Iterator<Item = &ProjectCatalog> {
         self.by_id.values().map(|shared| &*shared.0)
     }
 
-    pub(super) fn catalog_mut(&mut self, id: ProjectId) -> Option<&mut Catalog> {
+    pub(super) fn catalog_mut(&mut self, id: ProjectId) -> Option<&mut ProjectCatalog> {
         Some(Arc::make_mut(&mut self.by_id.get_mut(&id)?.0))
     }
 
@@ -200,11 +204,20 @@ impl Projects {
                 ..ProjectSpec::default()
             };
             if let Some(catalog) = self.catalog_mut(project.id) {
-                *catalog = Catalog {
+                *catalog = ProjectCatalog {
                     revision: catalog.revision,
                     project: Some(Arc::new(project)),
-                    ..Catalog::default()
+                    ..ProjectCatalog::default()
                 };
+            }
+        }
+    }
+
+    pub(super) fn fold(&mut self, event: &ProjectEvent) {
+        match event {
+            ProjectEvent::Set(project) => self.set(project),
+            ProjectEvent::ReservationsRequired(is_required) => {
+                self.requires_reservations = *is_required
             }
         }
     }
@@ -217,9 +230,8 @@ impl Projects {
         }
         if project.spec.state == ProjectState::Closed {
             let objects = self
-                .by_id
-                .get(&id)
-                .map(|shared| Vec::from_iter(shared.0.objects()));
+                .catalog(id)
+                .map(|catalog| Vec::from_iter(catalog.objects()));
             for object in objects.unwrap_or_default() {
                 self.fold_in(id, &Event::deleted(object.id()));
             }
@@ -245,151 +257,4 @@ impl Projects {
 /// The extensions among the entries, and the others.
 fn split_extensions(entries: Vec<&PhoneNumber>) -> (Vec<&PhoneNumber>, Vec<&PhoneNumber>) {
     entries.into_iter().partition(|entry| entry.is_extension())
-}
-
-impl Catalog {
-    /// The other projects; empty unless this is the root catalog.
-    #[must_use]
-    pub fn projects(&self) -> &Projects {
-        &self.projects
-    }
-
-    /// The project that has this catalog; `None` for the default project.
-    #[must_use]
-    pub fn project(&self) -> Option<&Arc<Project>> {
-        self.project.as_ref()
-    }
-
-    /// The id of the project that has this catalog.
-    #[must_use]
-    pub fn project_id(&self) -> ProjectId {
-        self.project().map(|project| project.id).unwrap_or_default()
-    }
-
-    /// Whether this API key was created with the catalog's project. It may manage the keys of agents and viewers.
-    #[must_use]
-    pub fn is_first_key(&self, key: &str) -> bool {
-        self.project()
-            .is_some_and(|project| project.first_key.as_str() == key)
-    }
-
-    /// The regions that the calls of this catalog's project never leave.
-    #[must_use]
-    pub fn residency(&self) -> Residency {
-        self.project()
-            .map(|project| project.spec.residency.clone())
-            .unwrap_or_default()
-    }
-
-    /// The catalog of a project, at the revision of this root catalog. An unknown project counts as closed.
-    #[must_use]
-    pub fn of_project(&self, id: ProjectId) -> Self {
-        if id.is_default() {
-            return self.clone();
-        }
-        let stored = self.projects.by_id.get(&id);
-        let stored = stored.map_or_else(
-            || Self::of_unknown_project(id),
-            |shared| Self::clone(&shared.0),
-        );
-        Self {
-            revision: self.revision,
-            // The stored catalog has the revision of the project's last change.
-            revisions_since_change: self.revision.0.saturating_sub(stored.revision.0),
-            api_keys: self.api_keys.clone(),
-            token_revocations: self.token_revocations.clone(),
-            rotations: self.rotations.clone(),
-            compaction: self.compaction.clone(),
-            ..stored
-        }
-    }
-
-    fn of_unknown_project(id: ProjectId) -> Self {
-        let project = Project {
-            id,
-            stamps: stamps(None, Timestamp::default()),
-            first_key: ApiKeyId::from_random(0),
-            spec: ProjectSpec {
-                state: ProjectState::Closed,
-                ..ProjectSpec::default()
-            },
-        };
-        Self {
-            project: Some(Arc::new(project)),
-            ..Self::default()
-        }
-    }
-
-    /// The objects of the project that has this trunk, route set, rule, webhook or account. For the work of a node that
-    /// spans all projects, such as monitoring trunks: never for an id that a client has chosen.
-    #[must_use]
-    pub fn containing(&self, id: &str) -> &Self {
-        self.objects_of(self.projects.of_object(id))
-    }
-
-    /// The id for an object of `project` whose author has chosen one. Ids are unique in the cluster, so the object gets
-    /// [a substitute](ProjectId::substitute_id) if another project was first, and keeps that.
-    #[must_use]
-    pub fn available_id(&self, project: ProjectId, chosen: &str) -> String {
-        let substitute = project.substitute_id(chosen);
-        let is_lent = self.objects_of(project).lent.contains(chosen);
-        let is_available = match self.project_of_id(chosen) {
-            Some(owner) => owner == project || is_lent,
-            None => self.project_of_id(&substitute) != Some(project),
-        };
-        if is_available {
-            chosen.to_owned()
-        } else {
-            substitute
-        }
-    }
-
-    pub(crate) fn project_of_id(&self, id: &str) -> Option<ProjectId> {
-        let of_default = || self.has_id(id).then_some(ProjectId::DEFAULT);
-        self.projects.by_object.get(id).copied().or_else(of_default)
-    }
-
-    pub(crate) fn objects_of(&self, project: ProjectId) -> &Self {
-        self.projects
-            .by_id
-            .get(&project)
-            .map_or(self, |shared| &shared.0)
-    }
-
-    /// The objects of each project, beginning with this catalog's own.
-    pub fn of_each_project(&self) -> impl Iterator<Item = &Self> {
-        std::iter::once(self).chain(self.projects.catalogs())
-    }
-
-    /// Whether any project has an account.
-    #[must_use]
-    pub fn has_any_account(&self) -> bool {
-        !self.accounts.is_empty() || self.projects.accounts > 0
-    }
-
-    /// Whether the operator has reserved this number, prefix or range for the catalog's project.
-    #[must_use]
-    pub fn has_reserved(&self, entry: &PhoneNumber) -> bool {
-        Pattern::of(entry)
-            .iter()
-            .all(|pattern| self.reserved.owner(pattern).is_some())
-    }
-
-    pub(super) fn fold_project(&mut self, event: &ProjectEvent) {
-        match event {
-            ProjectEvent::Set(project) => {
-                self.projects.set(project);
-                self.lend_carriers(project);
-            }
-            ProjectEvent::ReservationsRequired(is_required) => {
-                self.projects.requires_reservations = *is_required
-            }
-        }
-    }
-
-    pub(super) fn note_change_of(&mut self, project: ProjectId, revision: Revision) {
-        if let Some(catalog) = self.projects.catalog_mut(project) {
-            catalog.revision = revision;
-        }
-    }
 }

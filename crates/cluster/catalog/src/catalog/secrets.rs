@@ -12,7 +12,7 @@ use tandem_model::{
 };
 
 use crate::vault::{SecretId, SecretKind, VaultEvent};
-use crate::{Catalog, Event, KeyEvent};
+use crate::{ClusterCatalog, Event, KeyEvent, ProjectCatalog};
 
 impl Event {
     /// The secret of this kind that the event stores.
@@ -83,29 +83,7 @@ impl Event {
     }
 }
 
-impl Catalog {
-    /// Every secret of every project, with its kind and the id of its owner.
-    pub fn secrets(&self) -> impl Iterator<Item = (SecretKind, Cow<'_, str>, &Sealed)> {
-        let of_objects = self.of_each_project().flat_map(Self::secrets_of_objects);
-        let api_keys = self
-            .api_keys()
-            .iter()
-            .filter_map(|key| Some((SecretKind::ApiSecret, key.id.as_str(), key.secret.as_ref()?)));
-        let signing_keys = self.of_each_project().filter_map(|catalog| {
-            let owner = catalog.project_id().to_field().into();
-            Some((
-                SecretKind::SigningKey,
-                owner,
-                &catalog.webhook_key()?.private,
-            ))
-        });
-        let borrowed = |(kind, owner, sealed)| (kind, Cow::Borrowed(owner), sealed);
-        of_objects
-            .map(borrowed)
-            .chain(signing_keys)
-            .chain(api_keys.map(borrowed))
-    }
-
+impl ProjectCatalog {
     fn secrets_of_objects(&self) -> impl Iterator<Item = (SecretKind, &str, &Sealed)> {
         let inbound = self.inbound_trunks().filter_map(|trunk| {
             let password = trunk.spec.auth.password.as_ref()?;
@@ -149,33 +127,7 @@ impl Catalog {
             .chain(urls)
     }
 
-    /// The ids of [`Self::secrets`].
-    pub fn secret_ids(&self) -> impl Iterator<Item = SecretId> {
-        self.secrets().map(|(kind, owner, _)| SecretId {
-            kind,
-            owner: owner.into(),
-        })
-    }
-
-    /// The owner of a secret, wrapped in an event that would store it unchanged. An event is used because it can hold
-    /// every kind of owner.
-    pub(crate) fn owner_of(&self, secret: &SecretId) -> Option<Event> {
-        self.objects_of(self.project_of(secret))
-            .own_owner_of(secret)
-    }
-
-    /// The project whose catalog stores a secret. The root catalog has all API keys.
-    fn project_of(&self, secret: &SecretId) -> ProjectId {
-        if secret.kind == SecretKind::SigningKey {
-            return ProjectId::from_field(&secret.owner).unwrap_or_default();
-        }
-        if secret.kind == SecretKind::ApiSecret {
-            return ProjectId::DEFAULT;
-        }
-        self.projects().of_object(&secret.owner)
-    }
-
-    fn own_owner_of(&self, secret: &SecretId) -> Option<Event> {
+    fn owner_of(&self, secret: &SecretId) -> Option<Event> {
         let owner = &*secret.owner;
         Some(match secret.kind {
             SecretKind::InboundPassword => {
@@ -197,11 +149,61 @@ impl Catalog {
                 let webhook = self.webhook(&WebhookId::try_new(owner).ok()?)?;
                 Event::WebhookUpdated(Arc::clone(webhook))
             }
-            SecretKind::ApiSecret => {
-                Event::ApiKey(KeyEvent::Created(Arc::clone(self.api_keys().get(owner)?)))
-            }
+            SecretKind::ApiSecret => return None,
             SecretKind::SigningKey => Event::WebhookKeySet(Arc::clone(self.webhook_key()?)),
         })
+    }
+}
+
+impl ClusterCatalog {
+    /// Every secret of every project, with its kind and the id of its owner.
+    pub fn secrets(&self) -> impl Iterator<Item = (SecretKind, Cow<'_, str>, &Sealed)> {
+        let of_objects = self
+            .of_each_project()
+            .flat_map(ProjectCatalog::secrets_of_objects);
+        let api_keys = self
+            .api_keys()
+            .iter()
+            .filter_map(|key| Some((SecretKind::ApiSecret, key.id.as_str(), key.secret.as_ref()?)));
+        let signing_keys = self.of_each_project().filter_map(|catalog| {
+            let owner = catalog.project_id().to_field().into();
+            Some((
+                SecretKind::SigningKey,
+                owner,
+                &catalog.webhook_key()?.private,
+            ))
+        });
+        let borrowed = |(kind, owner, sealed)| (kind, Cow::Borrowed(owner), sealed);
+        of_objects
+            .map(borrowed)
+            .chain(signing_keys)
+            .chain(api_keys.map(borrowed))
+    }
+
+    /// The ids of [`Self::secrets`].
+    pub fn secret_ids(&self) -> impl Iterator<Item = SecretId> {
+        self.secrets().map(|(kind, owner, _)| SecretId {
+            kind,
+            owner: owner.into(),
+        })
+    }
+
+    /// The owner of a secret, wrapped in an event that would store it unchanged. An event is used because it can hold
+    /// every kind of owner.
+    pub(crate) fn owner_of(&self, secret: &SecretId) -> Option<Event> {
+        if secret.kind == SecretKind::ApiSecret {
+            let key = self.api_keys().get(&secret.owner)?;
+            return Some(Event::ApiKey(KeyEvent::Created(Arc::clone(key))));
+        }
+        self.of_project(self.project_of(secret))?.owner_of(secret)
+    }
+
+    /// The project whose catalog stores a secret. The answer has no meaning for an API key, which the cluster stores.
+    fn project_of(&self, secret: &SecretId) -> ProjectId {
+        if secret.kind == SecretKind::SigningKey {
+            return ProjectId::from_field(&secret.owner).unwrap_or_default();
+        }
+        self.projects().of_object(&secret.owner)
     }
 
     /// Stores the new PIN tags or ciphertexts from a rotation of the vault key. The other fields of their owners stay
@@ -245,7 +247,7 @@ impl Catalog {
 
     fn replace_rule_tag(&mut self, id: &DispatchRuleId, tag: PinTag) {
         let project = self.projects().of_object(id.as_str());
-        if let Some(mut rule) = self.objects_of(project).dispatch_rule(id).cloned()
+        if let Some(mut rule) = self.containing(id.as_str()).dispatch_rule(id).cloned()
             && let Some(pin) = &mut Arc::make_mut(&mut rule).spec.pin
         {
             pin.tag = tag;

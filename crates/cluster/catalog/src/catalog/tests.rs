@@ -4,12 +4,12 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 use tandem_model::{
-    ApiKeyId, DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, NumberDiff, OutboundTrunkSpec,
-    PinTag, ProjectSpec, RoomOptions, RuleAttributes, RuleKind, RuleScope, Sealed, SealedPin,
-    Stamps, TrunkOptions,
+    DispatchRuleSpec, InboundTrunkSpec, MediaEncryption, NumberDiff, OutboundTrunkSpec, PinTag,
+    RoomOptions, RuleAttributes, RuleKind, RuleScope, Sealed, SealedPin, Stamps, TrunkOptions,
 };
 
 use super::*;
+use crate::{ClusterCatalog, ProjectEvent};
 
 /// Two spellings of a number and of an extension, a user, a short code like a prefix, and ranges with a common stem.
 const ENTRIES: &[&str] = &[
@@ -107,11 +107,11 @@ fn event() -> impl Strategy<Value = Event> {
 proptest! {
     #[test]
     fn updated_indexes_equal_rebuilt_ones(events in vec(event(), 1..16)) {
-        let root = Catalog::restored(Revision::ZERO, [reservation(Vec::new())].into_iter().chain(events));
-        let own = root.objects_of(project_id());
+        let cluster = ClusterCatalog::restored(Revision::ZERO, [reservation(Vec::new())].into_iter().chain(events));
+        let own = cluster.of_project(project_id()).expect("a project");
         let project = reservation(own.project().expect("a project").spec.numbers.clone());
-        let rebuilt_root = Catalog::restored(Revision::ZERO, [project].into_iter().chain(own.objects().map(Event::created)));
-        let rebuilt = rebuilt_root.objects_of(project_id());
+        let rebuilt_cluster = ClusterCatalog::restored(Revision::ZERO, [project].into_iter().chain(own.objects().map(Event::created)));
+        let rebuilt = rebuilt_cluster.of_project(project_id()).expect("a project");
 
         assert_eq!(own.trunk_claims, rebuilt.trunk_claims);
         assert_eq!(own.rule_claims, rebuilt.rule_claims);
@@ -120,8 +120,8 @@ proptest! {
         assert_eq!(own.rule_numbers, rebuilt.rule_numbers);
         assert_eq!(own.reserved, rebuilt.reserved);
         for number in ENTRIES.iter().chain(&["+4940100", "+4950105", "+4950115", "+4950125"]) {
-            assert_eq!(root.projects.of_number(number), rebuilt_root.projects.of_number(number));
-            assert_eq!(root.projects.with_extension(number), rebuilt_root.projects.with_extension(number));
+            assert_eq!(cluster.projects().of_number(number), rebuilt_cluster.projects().of_number(number));
+            assert_eq!(cluster.projects().with_extension(number), rebuilt_cluster.projects().with_extension(number));
         }
     }
 }

@@ -9,10 +9,10 @@ use super::first_free;
 use crate::object::stamps;
 use crate::route_graph::in_use;
 use crate::validate::check_account;
-use crate::{AccountUpdate, Catalog, Event, Object, Refusal, texts};
+use crate::{AccountUpdate, Event, Object, ProjectCatalog, Refusal, texts};
 
 pub(super) fn create(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     spec: &AccountSpec,
     random: u128,
     now: Timestamp,
@@ -29,7 +29,7 @@ pub(super) fn create(
 }
 
 pub(super) fn replace(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &AccountId,
     spec: &AccountSpec,
     now: Timestamp,
@@ -41,7 +41,7 @@ pub(super) fn replace(
 }
 
 pub(super) fn update(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &AccountId,
     update: &AccountUpdate,
     now: Timestamp,
@@ -55,12 +55,12 @@ pub(super) fn update(
     )
 }
 
-pub(super) fn delete(catalog: &Catalog, id: &AccountId) -> Result<Vec<Event>, Refusal> {
+pub(super) fn delete(catalog: &ProjectCatalog, id: &AccountId) -> Result<Vec<Event>, Refusal> {
     Ok(vec![Event::AccountDeleted(find(catalog, id)?.id.clone())])
 }
 
 fn change(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     stored: &Account,
     spec: AccountSpec,
     now: Timestamp,
@@ -81,7 +81,7 @@ fn change(
     Ok(vec![Event::AccountUpdated(Arc::new(account))])
 }
 
-fn check_trunk(catalog: &Catalog, spec: &AccountSpec) -> Result<(), Refusal> {
+fn check_trunk(catalog: &ProjectCatalog, spec: &AccountSpec) -> Result<(), Refusal> {
     match &spec.options().outbound_trunk {
         Some(id) if !catalog.is_outbound_target(id) => {
             let text = format!("no outbound trunk has the id {id}: create the trunk first");
@@ -91,7 +91,7 @@ fn check_trunk(catalog: &Catalog, spec: &AccountSpec) -> Result<(), Refusal> {
     }
 }
 
-fn find<'a>(catalog: &'a Catalog, id: &AccountId) -> Result<&'a Arc<Account>, Refusal> {
+fn find<'a>(catalog: &'a ProjectCatalog, id: &AccountId) -> Result<&'a Arc<Account>, Refusal> {
     let text = texts::ACCOUNT_NOT_FOUND;
     catalog
         .accounts()
@@ -100,7 +100,7 @@ fn find<'a>(catalog: &'a Catalog, id: &AccountId) -> Result<&'a Arc<Account>, Re
 }
 
 /// Refuses to delete the outbound trunk of an account, whose emergency calls would then fail unnoticed.
-pub(super) fn check_trunk_unused(catalog: &Catalog, id: &TrunkId) -> Result<(), Refusal> {
+pub(super) fn check_trunk_unused(catalog: &ProjectCatalog, id: &TrunkId) -> Result<(), Refusal> {
     let mut accounts = catalog.accounts().iter();
     match accounts.find(|account| account.spec.options().outbound_trunk.as_ref() == Some(id)) {
         Some(account) => Err(in_use(&Object::Account(Arc::clone(account)), id)),
@@ -110,7 +110,7 @@ pub(super) fn check_trunk_unused(catalog: &Catalog, id: &TrunkId) -> Result<(), 
 
 #[cfg(test)]
 mod tests {
-    use tandem_model::{PhoneNumber, Revision, Sealed, Stamps, TrunkId};
+    use tandem_model::{PhoneNumber, Sealed, Stamps, TrunkId};
 
     use super::*;
     use crate::{Draft, Object, plan};
@@ -137,9 +137,9 @@ mod tests {
         Object::Account(Arc::new(Account { id, stamps, spec }))
     }
 
-    fn catalog() -> Catalog {
+    fn catalog() -> ProjectCatalog {
         let stored = [account("a", "ann", "+1555"), account("b", "102", "")];
-        Catalog::restored(Revision(1), stored.map(Event::created))
+        ProjectCatalog::default().assuming(&stored.map(Event::created))
     }
 
     #[test]

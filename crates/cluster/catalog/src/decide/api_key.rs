@@ -13,19 +13,21 @@ use super::{Facts, first_free, first_key};
 use crate::api_keys::RunningCalls;
 use crate::object::stamps;
 use crate::validate::{check_api_key, check_key_expiry};
-use crate::{ApiKeys, Catalog, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, Refusal};
+use crate::{
+    ApiKeys, Event, KeyCommand, KeyEvent, KeyUpdate, OperatorKey, ProjectCatalog, Refusal,
+};
 
 const NEVER: Timestamp = Timestamp {
     unix_nanos: u64::MAX,
 };
 
 pub(super) fn decide(
-    catalog: &Catalog,
+    keys: &ApiKeys,
+    catalog: &ProjectCatalog,
     command: &KeyCommand,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    let keys = catalog.api_keys();
-    match first_key::requester(catalog, facts) {
+    match first_key::requester(keys, catalog, facts) {
         Some(first) => first_key::check(first, command, keys)?,
         None => check_requester(keys, facts)?,
     }

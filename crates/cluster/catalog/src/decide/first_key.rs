@@ -3,11 +3,15 @@
 use tandem_model::{ApiKey, ApiKeySpec, KeyLimits, KeyState, Role};
 
 use super::Facts;
-use crate::{ApiKeys, Catalog, KeyCommand, Refusal};
+use crate::{ApiKeys, KeyCommand, ProjectCatalog, Refusal};
 
 /// The requester's key, if it is its project's first one, and can still act as an editor.
-pub(super) fn requester<'a>(catalog: &'a Catalog, facts: &Facts) -> Option<&'a ApiKey> {
-    let key: &ApiKey = catalog.api_keys().get(&facts.actor.key)?;
+pub(super) fn requester<'a>(
+    keys: &'a ApiKeys,
+    catalog: &ProjectCatalog,
+    facts: &Facts,
+) -> Option<&'a ApiKey> {
+    let key: &ApiKey = keys.get(&facts.actor.key)?;
     let is_editor = key.spec.role == Role::Editor
         && !key.spec.limits.denies_changes
         && key.state(facts.recorded_at) == KeyState::Active;

@@ -12,10 +12,10 @@ use tandem_model::{
 use super::rule;
 use crate::claims::Scope;
 use crate::validate::is_routing_rule;
-use crate::{Catalog, Event};
+use crate::{Event, ProjectCatalog};
 
 /// The updates of routing rules that follow from an event about a trunk.
-pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Event> {
+pub(super) fn rules(catalog: &ProjectCatalog, event: &Event, now: Timestamp) -> Vec<Event> {
     if let Some(trunk) = event.inbound_trunk() {
         let InboundTrunk { id, spec, .. } = trunk.as_ref();
         let before = catalog.inbound_trunk(id).map(|trunk| &*trunk.spec.numbers);
@@ -44,7 +44,7 @@ pub(super) fn rules(catalog: &Catalog, event: &Event, now: Timestamp) -> Vec<Eve
 }
 
 fn add_trunk_to_rules(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     trunk: &TrunkId,
     before: Option<&[PhoneNumber]>,
     numbers: &[PhoneNumber],
@@ -68,7 +68,7 @@ fn add_trunk_to_rules(
 
 /// Adds the trunk to the rule, unless another rule already claims the calls of this trunk and number.
 fn with_trunk(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     rule: &DispatchRule,
     trunk: &TrunkId,
     now: Timestamp,

@@ -14,10 +14,10 @@ use crate::list_change::{change_list, change_regions, check_list};
 use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption};
 use crate::object::stamps;
 use crate::validate::{check_auth, check_inbound, check_media, check_trunk_claims};
-use crate::{Catalog, Event, InboundTrunkUpdate, Refusal, texts};
+use crate::{Event, InboundTrunkUpdate, ProjectCatalog, Refusal, texts};
 
 pub(super) fn create(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     spec: &InboundTrunkSpec,
     random: u128,
     now: Timestamp,
@@ -34,7 +34,7 @@ pub(super) fn create(
 }
 
 pub(super) fn replace(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &TrunkId,
     spec: &InboundTrunkSpec,
     now: Timestamp,
@@ -51,7 +51,7 @@ pub(super) fn replace(
 }
 
 pub(super) fn update(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &TrunkId,
     update: &InboundTrunkUpdate,
     now: Timestamp,
@@ -73,7 +73,7 @@ fn with_e164_numbers(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
     spec
 }
 
-fn stored<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a InboundTrunk, Refusal> {
+fn stored<'a>(catalog: &'a ProjectCatalog, id: &TrunkId) -> Result<&'a InboundTrunk, Refusal> {
     check_is_own(catalog, id)?;
     let stored = catalog.inbound_trunk(id).map(Arc::as_ref);
     stored.ok_or(Refusal::NotFound {
@@ -82,7 +82,7 @@ fn stored<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a InboundTrunk, Re
 }
 
 fn decide_update(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     stored: &InboundTrunk,
     spec: InboundTrunkSpec,
     now: Timestamp,

@@ -14,10 +14,10 @@ use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption}
 use crate::numbers::replace_prefix;
 use crate::object::stamps;
 use crate::validate::{check_auth, check_media, check_outbound};
-use crate::{Catalog, Event, OutboundTrunkUpdate, Refusal, texts};
+use crate::{Event, OutboundTrunkUpdate, ProjectCatalog, Refusal, texts};
 
 pub(super) fn create(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     spec: &OutboundTrunkSpec,
     random: u128,
     now: Timestamp,
@@ -34,7 +34,7 @@ pub(super) fn create(
 }
 
 pub(super) fn replace(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &TrunkId,
     spec: &OutboundTrunkSpec,
     now: Timestamp,
@@ -51,7 +51,7 @@ pub(super) fn replace(
 }
 
 pub(super) fn update(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &TrunkId,
     update: &OutboundTrunkUpdate,
     now: Timestamp,
@@ -75,7 +75,7 @@ fn with_replaced_prefix(mut spec: OutboundTrunkSpec) -> OutboundTrunkSpec {
     spec
 }
 
-fn stored<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a OutboundTrunk, Refusal> {
+fn stored<'a>(catalog: &'a ProjectCatalog, id: &TrunkId) -> Result<&'a OutboundTrunk, Refusal> {
     check_is_own(catalog, id)?;
     let stored = catalog.outbound_trunk(id).map(Arc::as_ref);
     stored.ok_or(Refusal::NotFound {

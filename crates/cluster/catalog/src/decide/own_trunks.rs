@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use tandem_model::{OutboundTrunk, OwnTrunks};
 
-use crate::{Catalog, Envelope, Event, Refusal};
+use crate::{Envelope, Event, ProjectCatalog, Refusal};
 
 /// Sets [`OutboundTrunk::is_guarded`] for each trunk that gets a new destination. Other trunks keep their value.
 ///
 /// # Errors
 /// For a new destination in a project that is kept to its lent trunks.
-pub(super) fn guard(own: &Catalog, events: &mut [Event]) -> Result<(), Refusal> {
+pub(super) fn guard(own: &ProjectCatalog, events: &mut [Event]) -> Result<(), Refusal> {
     let Some(project) = own.project() else {
         return Ok(());
     };
@@ -53,6 +53,7 @@ mod tests {
     use tandem_model::{OutboundTrunkSpec, ProjectId, Stamps, TrunkId};
 
     use super::*;
+    use crate::ClusterCatalog;
 
     fn written(address: &str, is_guarded: bool) -> [Event; 1] {
         [Event::OutboundTrunkUpdated(Arc::new(OutboundTrunk {
@@ -68,12 +69,12 @@ mod tests {
 
     #[test]
     fn only_an_unmoved_trunk_stays_unguarded() {
-        let empty = Catalog::default().of_project(ProjectId::from_random(1));
+        let empty = ClusterCatalog::default().view_or_closed(ProjectId::from_random(1));
         for (own, is_guarded) in [
             (empty.assuming(&written("pbx.test", false)), false),
             (empty.assuming(&written("pbx.test", true)), true),
             (empty.assuming(&written("other.test", false)), true),
-            (empty, true),
+            (empty.assuming(&[]), true),
         ] {
             let mut events = written("pbx.test", false);
             guard(&own, &mut events).expect("allowed");

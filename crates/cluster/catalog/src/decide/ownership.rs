@@ -12,7 +12,7 @@ use tandem_model::{
 };
 
 use crate::number_owners::NumberOwners;
-use crate::{Catalog, Event, Refusal};
+use crate::{ClusterCatalog, Event, ProjectCatalog, Refusal};
 
 /// An entry that a change wants, and the project that has it already.
 #[derive(Clone, Copy)]
@@ -45,7 +45,7 @@ impl Overlap<'_> {
 
 /// Checks the numbers that the operator newly reserves. They may be among those of a trunk that is lent to the project.
 pub(super) fn check_reservations(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     project: ProjectId,
     spec: &ProjectSpec,
     before: &ProjectSpec,
@@ -60,8 +60,8 @@ pub(super) fn check_reservations(
 
 /// Checks the inbound trunks that `events` write to the catalog `own`.
 pub(super) fn check_trunks(
-    cluster: &Catalog,
-    own: &Catalog,
+    cluster: &ClusterCatalog,
+    own: &ProjectCatalog,
     events: &[Event],
 ) -> Result<(), Refusal> {
     let project = own.project_id();
@@ -70,7 +70,7 @@ pub(super) fn check_trunks(
     let mut seen = HashSet::new();
     let added: Vec<_> = trunks()
         // The operator's lent trunk may list a whole block. Its reserved numbers still go to their projects.
-        .filter(|trunk| own.borrowers(&trunk.id).next().is_none())
+        .filter(|trunk| !project.is_default() || cluster.borrowers(&trunk.id).next().is_none())
         .flat_map(|trunk| {
             let before = own
                 .inbound_trunk(&trunk.id)
@@ -94,7 +94,7 @@ pub(super) fn check_trunks(
 
 /// Equal extensions of two trunks are left to [`check_extensions`].
 fn overlap_of_listing<'a>(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     project: ProjectId,
     entries: &[&'a PhoneNumber],
 ) -> Option<Overlap<'a>> {
@@ -117,7 +117,7 @@ fn overlap_of_listing<'a>(
 }
 
 fn overlap_with_projects<'a>(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     project: ProjectId,
     entries: &[&'a PhoneNumber],
 ) -> Option<Overlap<'a>> {
@@ -130,7 +130,7 @@ fn overlap_with_projects<'a>(
 /// The default project's numbers are not in the index, so that a cluster without projects pays nothing for it. `is_shared`
 /// exempts an entry of one of its trunks.
 fn overlap_with_default<'a>(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     project: ProjectId,
     entries: &[&'a PhoneNumber],
     is_shared: impl Fn(&TrunkId, &PhoneNumber) -> bool,
@@ -140,8 +140,10 @@ fn overlap_with_default<'a>(
     }
     let owner = ProjectId::DEFAULT;
     let wanted = NumberOwners::of(project, entries.iter().copied());
-    let listed =
-        cluster.inbound_trunks().find_map(|trunk| {
+    let listed = cluster
+        .default_project()
+        .inbound_trunks()
+        .find_map(|trunk| {
             trunk.spec.numbers.iter().find(|listed| {
                 wanted.rival(owner, listed).is_some() && !is_shared(&trunk.id, listed)
             })
@@ -155,7 +157,11 @@ fn overlap_with_default<'a>(
 }
 
 /// Runs for every change of a trunk, because a new address can take another project's calls just as a new number can.
-fn check_extensions(cluster: &Catalog, own: &Catalog, trunk: &InboundTrunk) -> Result<(), Refusal> {
+fn check_extensions(
+    cluster: &ClusterCatalog,
+    own: &ProjectCatalog,
+    trunk: &InboundTrunk,
+) -> Result<(), Refusal> {
     let projects = cluster.projects();
     let is_shared =
         |entry: &&PhoneNumber| entry.is_extension() && projects.of_number(entry.as_str()).is_none();
@@ -166,11 +172,8 @@ fn check_extensions(cluster: &Catalog, own: &Catalog, trunk: &InboundTrunk) -> R
             .into_iter()
             .chain([ProjectId::DEFAULT])
             .filter(|other| *other != own.project_id())
-            .flat_map(|other| {
-                cluster
-                    .objects_of(other)
-                    .inbound_trunks_of_number(extension)
-            })
+            .filter_map(|other| cluster.of_project(other))
+            .flat_map(|other| other.inbound_trunks_of_number(extension))
             .any(|other| {
                 compared.insert(other.id.as_str()) && !are_distinguishable(&trunk.spec, &other.spec)
             });

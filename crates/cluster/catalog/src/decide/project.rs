@@ -10,8 +10,8 @@ use super::{api_key, first_free, ownership};
 use crate::object::stamps;
 use crate::validate::check_numbers_with_blocks;
 use crate::{
-    Catalog, Event, Facts, ObjectId, ProjectCommand, ProjectEvent, ProjectUpdate, Projects,
-    Refusal, RunningCalls, lent_references,
+    ClusterCatalog, Event, Facts, ObjectId, ProjectCatalog, ProjectCommand, ProjectEvent,
+    ProjectUpdate, Projects, Refusal, RunningCalls, lent_references,
 };
 
 /// The longest name, in characters, as at Twilio.
@@ -20,7 +20,7 @@ const MAX_NAME_LEN: usize = 64;
 const MAX_DOMAIN_LEN: usize = 253;
 
 pub(super) fn decide(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     command: &ProjectCommand,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
@@ -39,7 +39,7 @@ pub(super) fn decide(
 }
 
 fn create(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     settings: &ProjectUpdate,
     secret: &Sealed,
     form: ApiKeyForm,
@@ -73,7 +73,7 @@ fn create(
 }
 
 fn update(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     id: ProjectId,
     change: &ProjectUpdate,
     facts: &Facts,
@@ -125,7 +125,7 @@ fn check_open(project: &Project) -> Result<(), Refusal> {
 }
 
 fn check_spec(
-    cluster: &Catalog,
+    cluster: &ClusterCatalog,
     id: ProjectId,
     spec: &ProjectSpec,
     before: &ProjectSpec,
@@ -138,7 +138,8 @@ fn check_spec(
         return Err(Refusal::invalid("name", text));
     }
     check_domain(cluster.projects(), id, &spec.domain)?;
-    let is_unknown = |id| !before.carriers.contains(id) && cluster.carrier(id).is_none();
+    let is_unknown =
+        |id| !before.carriers.contains(id) && cluster.default_project().carrier(id).is_none();
     if let Some(unknown) = spec.carriers.iter().find(|id| is_unknown(id)) {
         let text = format!(
             "carriers has {unknown}, which is not a trunk or route set of the default project: write the name or id of one"
@@ -168,10 +169,10 @@ fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), 
     }
 }
 
-/// Checks the events that a command has led to in the catalog `own`, against the other projects of `root`.
+/// Checks the events that a command has led to in the catalog `own`, against the other projects.
 pub(super) fn check_events(
-    cluster: &Catalog,
-    own: &Catalog,
+    cluster: &ClusterCatalog,
+    own: &ProjectCatalog,
     events: &[Event],
 ) -> Result<(), Refusal> {
     if let Some(project) = own.project() {
@@ -183,8 +184,17 @@ pub(super) fn check_events(
     for event in events {
         check_id(cluster, own, event)?;
     }
-    lent_references::check_deletions(own, events)?;
+    if own.project_id().is_default() {
+        lent_references::check_deletions(cluster, events)?;
+    }
     ownership::check_trunks(cluster, own, events)
+}
+
+pub(super) fn operator_only() -> Refusal {
+    Refusal::invalid(
+        "project",
+        "this changes the whole cluster: ask the operator",
+    )
 }
 
 fn check_within_project(project: &Project, events: &[Event]) -> Result<(), Refusal> {
@@ -196,10 +206,7 @@ fn check_within_project(project: &Project, events: &[Event]) -> Result<(), Refus
             )
     };
     if !events.iter().all(is_own) {
-        return Err(Refusal::invalid(
-            "project",
-            "this changes the whole cluster: ask the operator",
-        ));
+        return Err(operator_only());
     }
     // The operator can still download and erase the calls of a closed project.
     if !matches!(events, [Event::Audited(_)]) {
@@ -227,7 +234,7 @@ fn check_within_project(project: &Project, events: &[Event]) -> Result<(), Refus
 }
 
 /// Drafts and rollbacks choose their ids, and a lent trunk can be named like an own one.
-fn check_id(cluster: &Catalog, own: &Catalog, event: &Event) -> Result<(), Refusal> {
+fn check_id(cluster: &ClusterCatalog, own: &ProjectCatalog, event: &Event) -> Result<(), Refusal> {
     let Some(id) = event.object_id().filter(ObjectId::is_unique_in_cluster) else {
         return Ok(());
     };

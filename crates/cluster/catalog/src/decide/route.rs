@@ -6,10 +6,10 @@ use tandem_model::{CountryRoute, CountryRouteSpec, Destination, Timestamp};
 
 use crate::object::stamps;
 use crate::validate::check_route;
-use crate::{Catalog, Event, Refusal, texts};
+use crate::{Event, ProjectCatalog, Refusal, texts};
 
 pub(super) fn set(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     destination: Destination,
     spec: &CountryRouteSpec,
     now: Timestamp,
@@ -26,7 +26,10 @@ pub(super) fn set(
     }))])
 }
 
-pub(super) fn delete(catalog: &Catalog, destination: Destination) -> Result<Vec<Event>, Refusal> {
+pub(super) fn delete(
+    catalog: &ProjectCatalog,
+    destination: Destination,
+) -> Result<Vec<Event>, Refusal> {
     match catalog.country_route(destination) {
         Some(_) => Ok(vec![Event::CountryRouteDeleted(destination)]),
         None => Err(Refusal::NotFound {

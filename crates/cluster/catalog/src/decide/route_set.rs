@@ -10,10 +10,10 @@ use super::first_free;
 use crate::object::stamps;
 use crate::route_graph::{RouteGraph, in_use};
 use crate::validate::{check_new_route_set, check_route_set};
-use crate::{Catalog, Event, Refusal, texts};
+use crate::{Event, ProjectCatalog, Refusal, texts};
 
 pub(super) fn create(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     spec: &RouteSetSpec,
     random: u128,
     now: Timestamp,
@@ -29,7 +29,7 @@ pub(super) fn create(
 }
 
 pub(super) fn replace(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &TrunkId,
     spec: &RouteSetSpec,
     now: Timestamp,
@@ -47,7 +47,7 @@ pub(super) fn replace(
     checked(catalog, &set, Event::RouteSetUpdated(Arc::clone(&set)))
 }
 
-pub(super) fn delete(catalog: &Catalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> {
+pub(super) fn delete(catalog: &ProjectCatalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> {
     find(catalog, id)?;
     let mut objects = catalog.objects();
     match objects.find(|object| object.outbound_references().contains(&id.as_str())) {
@@ -58,13 +58,13 @@ pub(super) fn delete(catalog: &Catalog, id: &TrunkId) -> Result<Vec<Event>, Refu
 
 /// Returns the event that stores `set`, if all its targets exist afterwards, and the sets neither form a loop nor nest
 /// too deeply.
-fn checked(catalog: &Catalog, set: &RouteSet, event: Event) -> Result<Vec<Event>, Refusal> {
+fn checked(catalog: &ProjectCatalog, set: &RouteSet, event: Event) -> Result<Vec<Event>, Refusal> {
     let after = catalog.assuming(slice::from_ref(&event));
     RouteGraph::of(&after).check(set)?;
     Ok(vec![event])
 }
 
-fn find<'a>(catalog: &'a Catalog, id: &TrunkId) -> Result<&'a Arc<RouteSet>, Refusal> {
+fn find<'a>(catalog: &'a ProjectCatalog, id: &TrunkId) -> Result<&'a Arc<RouteSet>, Refusal> {
     let text = texts::ROUTE_SET_NOT_FOUND;
     catalog.route_set(id).ok_or(Refusal::NotFound { text })
 }

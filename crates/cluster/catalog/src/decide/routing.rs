@@ -17,13 +17,13 @@ use tandem_model::{
 use super::rule;
 use crate::merge::set;
 use crate::validate::{check_numbers_are_free, check_rule_headers};
-use crate::{Actor, Catalog, Event, Refusal, RoutingRuleUpdate, texts};
+use crate::{Actor, Event, ProjectCatalog, Refusal, RoutingRuleUpdate, texts};
 
 /// The maximum number of phone numbers of a routing rule: each is looked up in three indexes.
 const MAX_NUMBERS: usize = 1_000;
 
 pub(super) fn create(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     direction: RuleDirection,
     change: &RoutingRuleUpdate,
     actor: &Actor,
@@ -38,7 +38,7 @@ pub(super) fn create(
 }
 
 pub(super) fn update(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &DispatchRuleId,
     change: &RoutingRuleUpdate,
     now: Timestamp,
@@ -52,7 +52,11 @@ pub(super) fn update(
 }
 
 /// Removes a number from all routing rules and trunks.
-pub(super) fn release(catalog: &Catalog, number: &PhoneNumber, now: Timestamp) -> Vec<Event> {
+pub(super) fn release(
+    catalog: &ProjectCatalog,
+    number: &PhoneNumber,
+    now: Timestamp,
+) -> Vec<Event> {
     let rules = catalog.rules_of_number(number).map(|stored| {
         let mut spec = stored.spec.clone();
         let rest = without(&spec.scope.numbers, number);
@@ -65,7 +69,7 @@ pub(super) fn release(catalog: &Catalog, number: &PhoneNumber, now: Timestamp) -
 }
 
 /// Removes a number from all trunks. A trunk without numbers then accepts no call.
-pub(super) fn detach(catalog: &Catalog, number: &PhoneNumber, now: Timestamp) -> Vec<Event> {
+pub(super) fn detach(catalog: &ProjectCatalog, number: &PhoneNumber, now: Timestamp) -> Vec<Event> {
     let inbound = catalog.inbound_trunks_of_number(number).map(|stored| {
         let mut trunk = stored.as_ref().clone();
         trunk.stamps.updated_at = now;
@@ -98,7 +102,10 @@ fn without(numbers: &[PhoneNumber], gone: &PhoneNumber) -> Vec<PhoneNumber> {
     rest.cloned().collect()
 }
 
-fn stored<'a>(catalog: &'a Catalog, id: &DispatchRuleId) -> Result<&'a DispatchRule, Refusal> {
+fn stored<'a>(
+    catalog: &'a ProjectCatalog,
+    id: &DispatchRuleId,
+) -> Result<&'a DispatchRule, Refusal> {
     let stored = catalog.dispatch_rule(id).map(Arc::as_ref);
     stored.ok_or(Refusal::NotFound {
         text: texts::ROUTING_RULE_NOT_FOUND,
@@ -264,7 +271,7 @@ fn set_agent(room: &mut RoomOptions, change: &RoutingRuleUpdate) {
 /// Sets the trunks of the rule's numbers. Each number must belong to a trunk, and to no other inbound rule if this one
 /// is inbound.
 fn set_trunks(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     stored: Option<&DispatchRule>,
     spec: &mut DispatchRuleSpec,
 ) -> Result<(), Refusal> {

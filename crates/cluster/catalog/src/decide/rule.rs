@@ -16,10 +16,10 @@ use crate::merge::{lift_encryption, merge_attributes, set, sync_encryption};
 use crate::numbers::{replace_prefix, shared_prefix};
 use crate::object::stamps;
 use crate::validate::{check_media, check_policies, check_rule, check_rule_claims};
-use crate::{Catalog, DispatchRuleUpdate, Event, Refusal, texts};
+use crate::{DispatchRuleUpdate, Event, ProjectCatalog, Refusal, texts};
 
 pub(super) fn create(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     spec: &DispatchRuleSpec,
     random: u128,
     now: Timestamp,
@@ -42,7 +42,7 @@ pub(super) fn create(
 }
 
 pub(super) fn replace(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &DispatchRuleId,
     spec: &DispatchRuleSpec,
     now: Timestamp,
@@ -56,7 +56,7 @@ pub(super) fn replace(
 }
 
 pub(super) fn update(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &DispatchRuleId,
     update: &DispatchRuleUpdate,
     now: Timestamp,
@@ -72,14 +72,14 @@ pub(super) fn update(
     decide_update(catalog, stored, spec, now)
 }
 
-pub(super) fn delete(catalog: &Catalog, id: &DispatchRuleId) -> Result<Vec<Event>, Refusal> {
+pub(super) fn delete(catalog: &ProjectCatalog, id: &DispatchRuleId) -> Result<Vec<Event>, Refusal> {
     let stored = stored(catalog, id)?;
     Ok(vec![Event::DispatchRuleDeleted(stored.id.clone())])
 }
 
 /// Finds a rule for LiveKit's API, which has no rules for outgoing calls.
 fn stored_inbound<'a>(
-    catalog: &'a Catalog,
+    catalog: &'a ProjectCatalog,
     id: &DispatchRuleId,
 ) -> Result<&'a DispatchRule, Refusal> {
     let stored = stored(catalog, id)?;
@@ -91,7 +91,10 @@ fn stored_inbound<'a>(
     }
 }
 
-fn stored<'a>(catalog: &'a Catalog, id: &DispatchRuleId) -> Result<&'a DispatchRule, Refusal> {
+fn stored<'a>(
+    catalog: &'a ProjectCatalog,
+    id: &DispatchRuleId,
+) -> Result<&'a DispatchRule, Refusal> {
     let stored = catalog.dispatch_rule(id).map(Arc::as_ref);
     stored.ok_or(Refusal::NotFound {
         text: texts::RULE_NOT_FOUND,
@@ -100,7 +103,7 @@ fn stored<'a>(catalog: &'a Catalog, id: &DispatchRuleId) -> Result<&'a DispatchR
 
 /// The update of a stored rule; empty if the specification is unchanged.
 pub(super) fn decide_update(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     stored: &DispatchRule,
     mut spec: DispatchRuleSpec,
     now: Timestamp,
@@ -140,7 +143,7 @@ fn clear_idle(spec: &mut DispatchRuleSpec) {
 
 /// Writes the rule's numbers with `+` in place of its trunks' international prefix, because the numbers of calls are
 /// compared in that form.
-fn replace_scope_prefix(catalog: &Catalog, scope: &mut RuleScope) {
+fn replace_scope_prefix(catalog: &ProjectCatalog, scope: &mut RuleScope) {
     let prefix = shared_prefix(scope.trunk_ids.iter().map(|id| catalog.trunk_prefix(id)));
     replace_prefix(&mut scope.numbers, prefix);
     replace_prefix(&mut scope.inbound_numbers, prefix);

@@ -9,9 +9,12 @@
 use tandem_model::PinInput;
 
 use crate::vault::{RESEALED_TOGETHER, Rotation, SecretId, VaultCommand, VaultEvent};
-use crate::{Catalog, Event, Refusal};
+use crate::{ClusterCatalog, Event, ProjectCatalog, Refusal};
 
-pub(super) fn events(catalog: &Catalog, command: &VaultCommand) -> Result<Vec<Event>, Refusal> {
+pub(super) fn events(
+    catalog: &ClusterCatalog,
+    command: &VaultCommand,
+) -> Result<Vec<Event>, Refusal> {
     let rotations = catalog.rotations();
     match command {
         VaultCommand::Rotate(rotation) => rotate(catalog, rotation),
@@ -26,7 +29,7 @@ pub(super) fn events(catalog: &Catalog, command: &VaultCommand) -> Result<Vec<Ev
     }
 }
 
-fn rotate(catalog: &Catalog, rotation: &Rotation) -> Result<Vec<Event>, Refusal> {
+fn rotate(catalog: &ClusterCatalog, rotation: &Rotation) -> Result<Vec<Event>, Refusal> {
     // The rotation carries its former key, encrypted with the new one. If that is not the key in use, the secrets in
     // the history that the key in use has sealed could no longer be decrypted.
     if let Some(key) = catalog
@@ -41,7 +44,9 @@ fn rotate(catalog: &Catalog, rotation: &Rotation) -> Result<Vec<Event>, Refusal>
             ),
         });
     }
-    let rules = catalog.of_each_project().flat_map(Catalog::dispatch_rules);
+    let rules = catalog
+        .of_each_project()
+        .flat_map(ProjectCatalog::dispatch_rules);
     let rule_tags = rules.filter_map(|rule| Some((rule.id.clone(), rule.spec.pin.as_ref()?.tag)));
     let test_tags = catalog
         .of_each_project()
@@ -64,7 +69,7 @@ fn rotate(catalog: &Catalog, rotation: &Rotation) -> Result<Vec<Event>, Refusal>
     ])
 }
 
-fn resealed(catalog: &Catalog, ids: &[SecretId], is_last: bool) -> Event {
+fn resealed(catalog: &ClusterCatalog, ids: &[SecretId], is_last: bool) -> Event {
     let secrets = ids.iter().filter_map(|id| {
         let sealed = catalog.owner_of(id)?.secret(id.kind)?.clone();
         Some((id.clone(), sealed))

@@ -5,11 +5,11 @@ use tandem_model::{Timestamp, Webhook, WebhookId, WebhookKey, WebhookSpec};
 use super::first_free;
 use crate::object::stamps;
 use crate::validate::{check_new_webhook, check_webhook, check_webhook_token};
-use crate::{Catalog, Event, Refusal, texts};
+use crate::{Event, ProjectCatalog, Refusal, texts};
 
 /// Creates a webhook. The first one also sets the signing keys.
 pub(super) fn create(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     spec: &WebhookSpec,
     key: Option<&WebhookKey>,
     random: u128,
@@ -33,7 +33,7 @@ pub(super) fn create(
 }
 
 pub(super) fn replace(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     id: &WebhookId,
     spec: &WebhookSpec,
     now: Timestamp,
@@ -57,7 +57,7 @@ pub(super) fn replace(
     }))])
 }
 
-pub(super) fn delete(catalog: &Catalog, id: &WebhookId) -> Result<Vec<Event>, Refusal> {
+pub(super) fn delete(catalog: &ProjectCatalog, id: &WebhookId) -> Result<Vec<Event>, Refusal> {
     let stored = catalog.webhook(id).ok_or(not_found())?;
     Ok(vec![Event::WebhookDeleted(stored.id.clone())])
 }

@@ -10,7 +10,7 @@ use tandem_model::attribute::{self, InvalidAttribute, Place};
 use tandem_model::{Attributes, HeaderRules, RuleDirection, VoicePolicy, attribute_errors};
 use tandem_twiml::check_inline;
 
-use crate::{Catalog, Object, Refusal};
+use crate::{Object, ProjectCatalog, Refusal};
 
 /// The most warnings about one object. Each costs a search for the nearest name.
 const MAX_WARNINGS: usize = 16;
@@ -98,7 +98,7 @@ impl<'a> Field<'a> {
 }
 
 /// Checks the new and changed attributes of an object. `before` is the catalog before the write.
-pub(crate) fn check(before: &Catalog, object: &Object) -> Result<(), Refusal> {
+pub(crate) fn check(before: &ProjectCatalog, object: &Object) -> Result<(), Refusal> {
     let stored = before.object(&object.id());
     let stored_fields = stored.as_ref().map(fields).unwrap_or_default();
     for field in fields(object) {

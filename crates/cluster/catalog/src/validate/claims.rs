@@ -7,12 +7,12 @@ use tandem_model::{DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, PhoneNumb
 
 use crate::claims::{Claim, Scope};
 use crate::rule_work::{rule_work, trunk_work};
-use crate::{Catalog, Refusal};
+use crate::{ProjectCatalog, Refusal};
 
 /// Refuses a trunk that accepts the same called and calling numbers as another. `own_id` is the
 /// trunk's own id, if it is stored.
 pub(crate) fn check_trunk(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     own_id: Option<&TrunkId>,
     spec: &InboundTrunkSpec,
 ) -> Result<(), Refusal> {
@@ -41,7 +41,7 @@ pub(crate) fn check_trunk(
 
 /// Refuses a rule that matches the same calls as another.
 pub(crate) fn check_rule(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     own_id: Option<&DispatchRuleId>,
     spec: &DispatchRuleSpec,
 ) -> Result<(), Refusal> {

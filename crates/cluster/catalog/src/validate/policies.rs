@@ -6,14 +6,14 @@
 
 use tandem_model::{Fallback, RuleAttributes, TrunkId, UrlAttribute};
 
-use crate::{Catalog, Refusal};
+use crate::{ProjectCatalog, Refusal};
 
 const FIELD: &str = "dispatch_rule.attributes";
 
 /// Checks that the URLs are whole, and that the trunks exist. A trunk that the `stored` rule names already may have been
 /// deleted since, which must not prevent other changes.
 pub(crate) fn check(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     attributes: &RuleAttributes,
     stored: Option<&RuleAttributes>,
 ) -> Result<(), Refusal> {

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use tandem_model::{PrefixRoute, RouteSetSpec};
 
-use crate::{Catalog, Refusal};
+use crate::{ProjectCatalog, Refusal};
 
 /// The most route sets. Each write of a set reads all of them, to find loops.
 const MAX_SETS: usize = 1_000;
@@ -28,7 +28,7 @@ const ATTEMPT_TIMEOUTS: RangeInclusive<Duration> =
     Duration::from_millis(500)..=Duration::from_secs(32);
 
 /// Checks a set that the catalog does not contain.
-pub(crate) fn check_new(catalog: &Catalog, spec: &RouteSetSpec) -> Result<(), Refusal> {
+pub(crate) fn check_new(catalog: &ProjectCatalog, spec: &RouteSetSpec) -> Result<(), Refusal> {
     if catalog.route_sets().len() >= MAX_SETS {
         let text = format!("{MAX_SETS} route sets is the maximum: delete one first");
         return Err(Refusal::invalid("id", text));

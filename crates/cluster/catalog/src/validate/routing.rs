@@ -3,7 +3,7 @@
 
 use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, RuleDirection, missing_numbers};
 
-use crate::{Catalog, Refusal};
+use crate::{ProjectCatalog, Refusal};
 
 /// Whether the rule was created as a routing rule: only these have an API key.
 pub(crate) fn is_routing_rule(rule: &DispatchRule) -> bool {
@@ -13,7 +13,7 @@ pub(crate) fn is_routing_rule(rule: &DispatchRule) -> bool {
 
 /// Refuses a number that another inbound rule has, unless the rule already had it: `kept` are its stored numbers.
 pub(crate) fn check_is_free(
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     own_id: Option<&DispatchRuleId>,
     kept: &[PhoneNumber],
     numbers: &[PhoneNumber],

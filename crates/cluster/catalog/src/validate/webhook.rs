@@ -1,6 +1,6 @@
 use tandem_model::WebhookSpec;
 
-use crate::{Catalog, Refusal};
+use crate::{ProjectCatalog, Refusal};
 
 /// The maximum number of webhooks. Each may receive the events of every call, so that the limit bounds the cost of a
 /// call.
@@ -24,7 +24,7 @@ pub(crate) fn check(spec: &WebhookSpec) -> Result<(), Refusal> {
 }
 
 /// Checks a webhook that the catalog does not contain.
-pub(crate) fn check_new(catalog: &Catalog, spec: &WebhookSpec) -> Result<(), Refusal> {
+pub(crate) fn check_new(catalog: &ProjectCatalog, spec: &WebhookSpec) -> Result<(), Refusal> {
     check(spec)?;
     check_token(spec)?;
     if catalog.webhooks().len() >= MAX_WEBHOOKS {

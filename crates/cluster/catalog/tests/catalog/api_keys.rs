@@ -1,8 +1,8 @@
 //! API keys, and the rule that an admin remains.
 
 use tandem_catalog::{
-    Actor, ApiKeys, Catalog, Command, Event, KeyCommand, KeyLimitsUpdate, KeyUpdate, OperatorKey,
-    Refusal, RunningCalls, decide,
+    Actor, ApiKeys, ClusterCatalog, Command, Event, KeyCommand, KeyLimitsUpdate, KeyUpdate,
+    OperatorKey, Refusal, RunningCalls, decide,
 };
 use tandem_model::{ApiKeyId, ApiKeySpec, KeyLimits, Role, Timestamp};
 
@@ -15,7 +15,7 @@ const LATER: Timestamp = Timestamp {
 
 #[derive(Default)]
 struct Log {
-    catalog: Catalog,
+    catalog: ClusterCatalog,
 }
 
 impl Log {

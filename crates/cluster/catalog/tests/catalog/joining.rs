@@ -7,7 +7,7 @@ use tandem_catalog::joining::{
     TokenSpec,
 };
 use tandem_catalog::trust::{Fingerprint, Pin, TrustCommand};
-use tandem_catalog::{Catalog, Command, Event};
+use tandem_catalog::{ClusterCatalog, Command, Event};
 use tandem_model::{JoinTokenId, Region, Timestamp};
 
 use crate::support::Harness;
@@ -130,7 +130,7 @@ fn ids_are_not_reused_after_a_snapshot() {
     harness.accepts(&Command::Joining(JoinCommand::Forget(2)));
 
     let events = harness.catalog.joining().events().map(Event::Joining);
-    harness.catalog = Catalog::restored(harness.catalog.revision(), events);
+    harness.catalog = ClusterCatalog::restored(harness.catalog.revision(), events);
     harness.accepts(&enrol(&token, 2));
     assert_eq!(ids(&harness), [3]);
 }

@@ -1,12 +1,14 @@
 //! Lent carriers, the names of projects, and the rights of a project's first key.
 
+use std::sync::Arc;
+
 use tandem_catalog::{
     Actor, Command, Draft, Event, KeyCommand, ObjectId, OperatorKey, ProjectCommand, ProjectEvent,
     ProjectUpdate, Refusal, RunningCalls, decide,
 };
 use tandem_model::{
-    AccountOptions, AccountSpec, ApiKeyForm, ApiKeySpec, PrefixRoute, Project, ProjectState, Role,
-    RouteSetSpec, RouteTarget, TrunkId,
+    AccountOptions, AccountSpec, ApiKeyForm, ApiKeySpec, PrefixRoute, Project, ProjectId,
+    ProjectState, Role, RouteSetSpec, RouteTarget, TrunkId,
 };
 
 use crate::support::{Harness, facts, inbound, numbers, outbound, sealed};
@@ -95,8 +97,57 @@ fn lent_route_set_brings_its_current_trunks() {
         set.clone(),
         Box::new(set_over(&second)),
     ));
-    let catalog = harness.catalog.of_project(ann.id);
+    let catalog = harness.catalog.of_project(ann.id).expect("a project");
     assert!(catalog.is_lent(&second) && !catalog.is_lent(&first));
+}
+
+#[test]
+fn draft_of_the_operator_reaches_its_borrowers() {
+    let mut harness = Harness::default();
+    let first = harness.outbound(outbound(&["+4930111"]));
+    let second = harness.outbound(outbound(&["+4930112"]));
+    let events = harness.accepts(&Command::CreateRouteSet(Box::new(set_over(&first))));
+    let set = &events[0].route_set().expect("a set").id;
+    let ann = create_project(&mut harness, "+14155550100", &[set]);
+    let before = harness.catalog.clone();
+    let events = harness.accepts(&Command::ReplaceRouteSet(
+        set.clone(),
+        Box::new(set_over(&second)),
+    ));
+
+    let draft = before.default_project().assuming(&events);
+    let drafted = before.with_default_project(Arc::new(draft));
+
+    let catalog = drafted.of_project(ann.id).expect("a project");
+    assert!(catalog.is_lent(&second) && !catalog.is_lent(&first));
+}
+
+#[test]
+fn unknown_project_has_nothing_of_the_operator() {
+    let mut harness = Harness::default();
+    harness.outbound(outbound(&["+4930111"]));
+    let unknown = ProjectId::from_random(1);
+
+    assert!(harness.catalog.of_project(unknown).is_none());
+    let view = harness.catalog.view_or_closed(unknown);
+    assert_eq!(view.object_count(), 0);
+    assert_eq!(view.revision(), harness.catalog.revision());
+    assert_eq!(
+        view.project().map(|project| project.spec.state),
+        Some(ProjectState::Closed)
+    );
+}
+
+#[test]
+fn project_cannot_probe_the_settings_of_another() {
+    let mut harness = Harness::default();
+    let ann = create_project(&mut harness, "+14155550100", &[]);
+    let bob = create_project(&mut harness, "+14155550101", &[]);
+    let without_effect = update(&bob, ProjectUpdate::default());
+
+    let refusal = submit(&mut harness, &ann, &without_effect).expect_err("refused");
+
+    assert!(refusal.to_string().contains("whole cluster"), "{refusal}");
 }
 
 #[test]
@@ -137,7 +188,7 @@ fn every_reservation_gives_a_caller_id() {
         let mut harness = Harness::default();
         let id = harness.outbound(outbound(&["+4930111"]));
         let ann = create_project(&mut harness, reserved, &[&id]);
-        let catalog = harness.catalog.of_project(ann.id);
+        let catalog = harness.catalog.of_project(ann.id).expect("a project");
         let trunk = catalog.outbound_trunk(&id).expect("lent");
         assert_eq!(trunk.spec.numbers, numbers(&[shown]), "{reserved}");
         assert!(catalog.has_reserved(&trunk.spec.numbers[0]));

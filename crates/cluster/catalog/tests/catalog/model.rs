@@ -7,7 +7,9 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use tandem_catalog::{Catalog, Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange};
+use tandem_catalog::{
+    ClusterCatalog, Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange,
+};
 use tandem_model::{
     DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, MediaConfig, PhoneNumber, TrunkId,
 };
@@ -264,23 +266,31 @@ fn a_step() -> impl Strategy<Value = Step> {
     ]
 }
 
-fn assert_same(catalog: &Catalog, model: &Model) {
-    let trunks = catalog.inbound_trunks();
+fn assert_same(catalog: &ClusterCatalog, model: &Model) {
+    let trunks = catalog.default_project().inbound_trunks();
     let trunks: BTreeMap<_, _> = trunks
         .map(|trunk| (trunk.id.clone(), trunk.spec.clone()))
         .collect();
     assert_eq!(trunks, model.trunks);
-    let rules = catalog.dispatch_rules();
+    let rules = catalog.default_project().dispatch_rules();
     let rules: BTreeMap<_, _> = rules
         .map(|rule| (rule.id.clone(), rule.spec.clone()))
         .collect();
     assert_eq!(rules, model.rules);
 }
 
-fn assert_equal(one: &Catalog, other: &Catalog) {
+fn assert_equal(one: &ClusterCatalog, other: &ClusterCatalog) {
     assert_eq!(one.revision(), other.revision());
-    assert!(one.inbound_trunks().eq(other.inbound_trunks()));
-    assert!(one.dispatch_rules().eq(other.dispatch_rules()));
+    assert!(
+        one.default_project()
+            .inbound_trunks()
+            .eq(other.default_project().inbound_trunks())
+    );
+    assert!(
+        one.default_project()
+            .dispatch_rules()
+            .eq(other.default_project().dispatch_rules())
+    );
 }
 
 proptest! {
@@ -295,16 +305,16 @@ proptest! {
         }
         assert_same(&harness.catalog, &model);
 
-        let mut folded = Catalog::default();
+        let mut folded = ClusterCatalog::default();
         for envelope in &harness.recorded {
             folded.apply(envelope);
         }
         assert_equal(&folded, &harness.catalog);
 
         // The catalog of a snapshot has the same index: it refuses and accepts the same commands as the first one.
-        let trunks = folded.inbound_trunks().cloned().map(Event::InboundTrunkCreated);
-        let rules = folded.dispatch_rules().cloned().map(Event::DispatchRuleCreated);
-        harness.catalog = Catalog::restored(folded.revision(), trunks.chain(rules));
+        let trunks = folded.default_project().inbound_trunks().cloned().map(Event::InboundTrunkCreated);
+        let rules = folded.default_project().dispatch_rules().cloned().map(Event::DispatchRuleCreated);
+        harness.catalog = ClusterCatalog::restored(folded.revision(), trunks.chain(rules));
         assert_equal(&folded, &harness.catalog);
         for spec in model.rules.values() {
             harness.refuses(&Command::CreateDispatchRule(Box::new(spec.clone())));

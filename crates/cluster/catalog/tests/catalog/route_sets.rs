@@ -165,7 +165,7 @@ fn used_trunk_cannot_be_deleted() {
     let set = create(&mut harness, &trunk);
     let key = ObjectId::OutboundTrunk(trunk.clone());
     let undo = Rollback::Objects {
-        changes: Change::new(harness.catalog.object(&key), None)
+        changes: Change::new(harness.catalog.default_project().object(&key), None)
             .into_iter()
             .collect(),
         force: true,
@@ -183,7 +183,7 @@ fn used_trunk_cannot_be_deleted() {
         "is a route set",
     );
     harness.accepts(&apply(Vec::new(), vec![key, ObjectId::RouteSet(set)]));
-    assert_eq!(harness.catalog.object_count(), 0);
+    assert_eq!(harness.catalog.default_project().object_count(), 0);
 }
 
 fn create_account(trunk: &TrunkId) -> Command {
@@ -245,12 +245,17 @@ fn used_set_cannot_be_deleted() {
 fn rollback_of_everything_restores_set_and_trunk() {
     let (mut harness, trunk) = with_trunk();
     let set = create(&mut harness, &trunk);
-    let earlier = Rollback::Everything(harness.catalog.objects().collect());
+    let earlier = Rollback::Everything(harness.catalog.default_project().objects().collect());
     harness.accepts(&Command::Rollback(Rollback::Everything(Vec::new())));
-    assert_eq!(harness.catalog.object_count(), 0);
+    assert_eq!(harness.catalog.default_project().object_count(), 0);
     harness.accepts(&Command::Rollback(earlier));
     assert_eq!(
-        harness.catalog.route_set(&set).expect("restored").spec,
+        harness
+            .catalog
+            .default_project()
+            .route_set(&set)
+            .expect("restored")
+            .spec,
         *over(&trunk)
     );
 }

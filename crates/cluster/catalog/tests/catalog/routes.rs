@@ -1,6 +1,6 @@
 //! The routing table for countries.
 
-use tandem_catalog::{Catalog, Command, Event};
+use tandem_catalog::{ClusterCatalog, Command, Event};
 use tandem_model::{CountryRouteSpec, Destination, Region, RoutePolicy};
 
 use crate::support::Harness;
@@ -18,8 +18,8 @@ fn set(country: &str, regions: &[&str], policy: RoutePolicy) -> Command {
     Command::SetCountryRoute(destination(country), Box::new(spec))
 }
 
-fn names(catalog: &Catalog) -> Vec<String> {
-    let routes = catalog.country_routes();
+fn names(catalog: &ClusterCatalog) -> Vec<String> {
+    let routes = catalog.default_project().country_routes();
     routes.map(|route| route.destination.to_string()).collect()
 }
 
@@ -43,22 +43,23 @@ fn route_lifecycle() {
     harness.accepts(&set("FR", &["eu-west"], RoutePolicy::FallBack));
     harness.accepts(&set("default", &["us-east"], RoutePolicy::FallBack));
     assert_eq!(names(&harness.catalog), ["default", "DE", "FR"]);
-    assert_eq!(harness.catalog.object_count(), 3);
+    assert_eq!(harness.catalog.default_project().object_count(), 3);
 
     harness.accepts(&Command::DeleteCountryRoute(destination("DE")));
     assert_eq!(names(&harness.catalog), ["default", "FR"]);
     let text = harness.refuses(&Command::DeleteCountryRoute(destination("DE")));
     assert_eq!(text, "requested country route does not exist");
 
-    let objects = harness.catalog.country_routes().cloned();
-    let restored = Catalog::restored(
+    let objects = harness.catalog.default_project().country_routes().cloned();
+    let restored = ClusterCatalog::restored(
         harness.catalog.revision(),
         objects.map(Event::CountryRouteSet).collect::<Vec<_>>(),
     );
     assert!(
         restored
+            .default_project()
             .country_routes()
-            .eq(harness.catalog.country_routes())
+            .eq(harness.catalog.default_project().country_routes())
     );
 }
 

@@ -25,7 +25,11 @@ fn created(harness: &mut Harness, direction: RuleDirection, called: &[&str]) -> 
 }
 
 fn trunks_of(harness: &Harness, id: &DispatchRuleId) -> Vec<TrunkId> {
-    let rule = harness.catalog.dispatch_rule(id).expect("a rule");
+    let rule = harness
+        .catalog
+        .default_project()
+        .dispatch_rule(id)
+        .expect("a rule");
     rule.spec.scope.trunk_ids.clone()
 }
 
@@ -82,12 +86,20 @@ fn replace_keeps_options_and_idle_state() {
     harness.accepts(&Command::UpdateRoutingRule(id.clone(), Box::new(tags)));
     let replace = Box::new(rule(None, &[trunk.as_str()], &[], &[ONE]));
     harness.accepts(&Command::ReplaceDispatchRule(id.clone(), replace));
-    let stored = harness.catalog.dispatch_rule(&id).expect("a rule");
+    let stored = harness
+        .catalog
+        .default_project()
+        .dispatch_rule(&id)
+        .expect("a rule");
     let options = stored.spec.options.clone().expect("options");
     assert!(options.recording && options.tags == ["t".into()]);
 
     let is_idle = |harness: &Harness| {
-        let stored = harness.catalog.inbound_trunk(&trunk).expect("a trunk");
+        let stored = harness
+            .catalog
+            .default_project()
+            .inbound_trunk(&trunk)
+            .expect("a trunk");
         stored
             .spec
             .options
@@ -99,6 +111,7 @@ fn replace_keeps_options_and_idle_state() {
     // A client that reads the trunk without its options and writes it back must not open it to every number.
     let stored = harness
         .catalog
+        .default_project()
         .inbound_trunk(&trunk)
         .expect("a trunk")
         .spec
@@ -136,7 +149,11 @@ fn trunk_change_updates_rules_in_same_envelope() {
 
     let released = harness.accepts(&Command::ReleaseNumber(PhoneNumber::new(ONE)));
     assert_eq!(released.len(), 2, "{released:?}");
-    let rule = harness.catalog.dispatch_rule(&ours).expect("a rule");
+    let rule = harness
+        .catalog
+        .default_project()
+        .dispatch_rule(&ours)
+        .expect("a rule");
     assert!(rule.spec.scope.numbers.is_empty());
     assert!(
         rule.spec
@@ -164,5 +181,8 @@ fn commands_are_all_or_nothing() {
             .refuses(&clash)
             .contains("Conflicting inbound SIP Trunks")
     );
-    assert_eq!(harness.catalog.inbound_trunks().count(), 2);
+    assert_eq!(
+        harness.catalog.default_project().inbound_trunks().count(),
+        2
+    );
 }

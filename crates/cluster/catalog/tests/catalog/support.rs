@@ -1,6 +1,6 @@
 //! A catalog for test commands, and short functions that build specifications.
 
-use tandem_catalog::{Actor, Catalog, Command, Envelope, Event, Facts, Refusal, decide};
+use tandem_catalog::{Actor, ClusterCatalog, Command, Envelope, Event, Facts, Refusal, decide};
 use tandem_model::{
     AllowedAddress, Auth, DispatchRuleId, DispatchRuleSpec, EventId, InboundTrunkSpec,
     MediaEncryption, OutboundTrunkSpec, PhoneNumber, PinTag, RoomName, RoomOptions, RuleKind,
@@ -10,7 +10,7 @@ use tandem_model::{
 /// A catalog and its recorded envelopes. The time of each command is a nanosecond after that of the one before.
 #[derive(Default)]
 pub(crate) struct Harness {
-    pub(crate) catalog: Catalog,
+    pub(crate) catalog: ClusterCatalog,
     pub(crate) recorded: Vec<Envelope>,
     clock: u64,
 }

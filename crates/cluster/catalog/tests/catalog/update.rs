@@ -27,12 +27,22 @@ fn list<T>(set: Vec<T>, add: Vec<T>, remove: Vec<T>, clear: bool) -> ListChange<
 impl Harness {
     fn update_inbound(&mut self, id: &TrunkId, update: InboundTrunkUpdate) -> Arc<InboundTrunk> {
         self.accepts(&Command::UpdateInboundTrunk(id.clone(), Box::new(update)));
-        Arc::clone(self.catalog.inbound_trunk(id).expect("it is stored"))
+        Arc::clone(
+            self.catalog
+                .default_project()
+                .inbound_trunk(id)
+                .expect("it is stored"),
+        )
     }
 
     fn update_outbound(&mut self, id: &TrunkId, update: OutboundTrunkUpdate) -> Arc<OutboundTrunk> {
         self.accepts(&Command::UpdateOutboundTrunk(id.clone(), Box::new(update)));
-        Arc::clone(self.catalog.outbound_trunk(id).expect("it is stored"))
+        Arc::clone(
+            self.catalog
+                .default_project()
+                .outbound_trunk(id)
+                .expect("it is stored"),
+        )
     }
 
     fn update_rule(
@@ -41,7 +51,12 @@ impl Harness {
         update: DispatchRuleUpdate,
     ) -> Arc<DispatchRule> {
         self.accepts(&Command::UpdateDispatchRule(id.clone(), Box::new(update)));
-        Arc::clone(self.catalog.dispatch_rule(id).expect("it is stored"))
+        Arc::clone(
+            self.catalog
+                .default_project()
+                .dispatch_rule(id)
+                .expect("it is stored"),
+        )
     }
 }
 
@@ -216,7 +231,7 @@ fn trunk_kinds_are_separate() {
         assert_eq!(harness.accepts(&Command::DeleteTrunk(id.clone())).len(), 1);
         assert_eq!(harness.accepts(&Command::DeleteTrunk(id)), []);
     }
-    assert_eq!(harness.catalog.object_count(), 0);
+    assert_eq!(harness.catalog.default_project().object_count(), 0);
 }
 
 #[test]
@@ -225,7 +240,11 @@ fn deleting_trunk_keeps_rules() {
     let trunk = harness.inbound(inbound(&["1"], &[]));
     let kept = harness.rule(rule(None, &[trunk.as_str()], &[], &[]));
     harness.accepts(&Command::DeleteTrunk(trunk.clone()));
-    let kept = harness.catalog.dispatch_rule(&kept).expect("it stays");
+    let kept = harness
+        .catalog
+        .default_project()
+        .dispatch_rule(&kept)
+        .expect("it stays");
     assert_eq!(kept.spec.scope.trunk_ids, [trunk]);
 }
 
@@ -304,7 +323,11 @@ fn removing_username_removes_password() {
         };
         let command = Command::UpdateInboundTrunk(id.clone(), Box::new(update));
         harness.submit(&command)?;
-        let trunk = harness.catalog.inbound_trunk(&id).expect("it is stored");
+        let trunk = harness
+            .catalog
+            .default_project()
+            .inbound_trunk(&id)
+            .expect("it is stored");
         Ok::<_, Refusal>((
             trunk.spec.auth.username.to_string(),
             trunk.spec.auth.password.clone(),
@@ -343,6 +366,7 @@ fn replace_keeps_password() {
     let stored = |harness: &Harness| {
         harness
             .catalog
+            .default_project()
             .inbound_trunk(&id)
             .expect("it is stored")
             .spec
@@ -370,7 +394,11 @@ fn replace_keeps_password() {
     let id = harness.outbound(spec.clone());
     spec.auth = auth("eve", None);
     harness.accepts(&Command::ReplaceOutboundTrunk(id.clone(), Box::new(spec)));
-    let trunk = harness.catalog.outbound_trunk(&id).expect("it is stored");
+    let trunk = harness
+        .catalog
+        .default_project()
+        .outbound_trunk(&id)
+        .expect("it is stored");
     assert_eq!(trunk.spec.auth, auth("eve", Some("one")));
 }
 
@@ -381,6 +409,7 @@ fn creation_and_update_times() {
     let stamps = |harness: &Harness| {
         harness
             .catalog
+            .default_project()
             .dispatch_rule(&id)
             .expect("it is stored")
             .stamps
@@ -467,6 +496,7 @@ fn created_rule_copies_deprecated_encryption() {
     let media = |harness: &Harness, id| {
         harness
             .catalog
+            .default_project()
             .dispatch_rule(id)
             .expect("it is stored")
             .spec
@@ -602,6 +632,7 @@ fn replace_keeps_encryption_as_given() {
     assert_eq!(
         harness
             .catalog
+            .default_project()
             .inbound_trunk(&id)
             .expect("it is stored")
             .spec,
@@ -624,7 +655,7 @@ fn taken_ids_are_skipped() {
         let envelope =
             tandem_catalog::decide(&harness.catalog, command, facts).expect("it is accepted");
         harness.catalog.apply(&envelope);
-        assert_eq!(harness.catalog.object_count(), done + 1);
+        assert_eq!(harness.catalog.default_project().object_count(), done + 1);
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::{
-    Catalog, Command, Draft, Event, Object, Refusal, Rollback, attribute_warnings, texts,
+    ClusterCatalog, Command, Draft, Event, Object, Refusal, Rollback, attribute_warnings, texts,
 };
 use tandem_model::{
     Attributes, Auth, CodecChoice, DispatchRule, DispatchRuleId, InboundTrunkSpec, MediaConfig,
@@ -453,7 +453,7 @@ fn only_new_and_changed_attributes_are_rejected() {
             let stored = rule_with(&[(name, "yes")]);
             let object = Object::DispatchRule(Arc::clone(&stored));
             let mut harness = Harness::default();
-            harness.catalog = Catalog::restored(
+            harness.catalog = ClusterCatalog::restored(
                 Revision(1),
                 [Event::DispatchRuleCreated(Arc::clone(&stored))],
             );

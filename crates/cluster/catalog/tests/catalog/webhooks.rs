@@ -1,6 +1,6 @@
 //! Webhooks and their signing keys.
 
-use tandem_catalog::{Catalog, Command, Event};
+use tandem_catalog::{ClusterCatalog, Command, Event};
 use tandem_model::{Timestamp, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, WebhookUrl};
 
 use crate::support::{Harness, sealed};
@@ -21,8 +21,14 @@ fn key(public: &str) -> Option<Box<WebhookKey>> {
     }))
 }
 
-fn id(catalog: &Catalog) -> WebhookId {
-    catalog.webhooks().next().expect("a webhook").id.clone()
+fn id(catalog: &ClusterCatalog) -> WebhookId {
+    catalog
+        .default_project()
+        .webhooks()
+        .next()
+        .expect("a webhook")
+        .id
+        .clone()
 }
 
 const STARTED: &[WebhookEvent] = &[WebhookEvent::CallStarted];
@@ -41,9 +47,13 @@ fn webhook_lifecycle() {
     // The keys of the first webhook are kept.
     let events = harness.accepts(&Command::CreateWebhook(first.clone(), key("two")));
     assert!(matches!(&*events, [Event::WebhookCreated(_)]));
-    let stored = harness.catalog.webhook_key().expect("a key");
+    let stored = harness
+        .catalog
+        .default_project()
+        .webhook_key()
+        .expect("a key");
     assert_eq!(&*stored.public, "one");
-    assert_eq!(harness.catalog.object_count(), 2);
+    assert_eq!(harness.catalog.default_project().object_count(), 2);
 
     let id = id(&harness.catalog);
     assert!(
@@ -64,7 +74,7 @@ fn webhook_lifecycle() {
     ] {
         assert_eq!(harness.refuses(&gone), "Webhook not found");
     }
-    assert!(harness.catalog.webhook_key().is_some());
+    assert!(harness.catalog.default_project().webhook_key().is_some());
 }
 
 #[test]
@@ -82,6 +92,7 @@ fn hidden_url_keeps_token() {
     let stored = |harness: &Harness| {
         harness
             .catalog
+            .default_project()
             .webhook(&id)
             .expect("a webhook")
             .spec

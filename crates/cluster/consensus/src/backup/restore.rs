@@ -10,7 +10,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use openraft::storage::RaftLogStorage;
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tokio::sync::mpsc;
 
 use super::read::Reader;
@@ -198,7 +198,7 @@ pub(crate) async fn populate_dir(
 }
 
 /// Writes the journal, and builds the catalog from it.
-fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds), Failure> {
+fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, ClusterCatalog, EventIds), Failure> {
     // No shutdown waits for this journal to close, so the guard needs no receiver.
     let (open, _) = mpsc::channel(1);
     let journal = Journal::open(&dir.join("journal"), open)?;
@@ -227,9 +227,9 @@ fn write_journal(file: &Path, dir: &Path) -> Result<(Summary, Catalog, EventIds)
 }
 
 /// Begins the journal with the backup's base, and returns its catalog. Without a base, the catalog is empty.
-fn write_base(reader: &mut Reader, journal: &Journal) -> Result<Catalog, Failure> {
+fn write_base(reader: &mut Reader, journal: &Journal) -> Result<ClusterCatalog, Failure> {
     if !reader.has_base() {
-        return Ok(Catalog::default());
+        return Ok(ClusterCatalog::default());
     }
     let mut base = File::create(journal.incoming_base_path())?;
     reader.copy_base(&mut base)?;

@@ -22,7 +22,7 @@ use std::sync::Arc;
 use bytes::{Buf, Bytes};
 use prost::Message;
 use prost::encoding::decode_varint;
-use tandem_catalog::{Catalog, Envelope, Event};
+use tandem_catalog::{ClusterCatalog, Envelope, Event};
 use tandem_model::OutboundTrunkSpec;
 use tandem_settings::FieldError;
 
@@ -90,11 +90,11 @@ pub fn decode(bytes: Bytes) -> Result<Envelope, DecodeError> {
     from_wire::envelope(decode_known(bytes)?)
 }
 
-/// Decodes an envelope of the journal or of a backup, which may have deltas. `root` is the catalog before it.
+/// Decodes an envelope of the journal or of a backup, which may have deltas. `cluster` is the catalog before it.
 ///
 /// # Errors
 /// [`DecodeError`] when anything in the bytes is unknown to this release, or a delta does not fit the catalog.
-pub fn decode_after(cluster: &Catalog, bytes: Bytes) -> Result<Arc<Envelope>, DecodeError> {
+pub fn decode_after(cluster: &ClusterCatalog, bytes: Bytes) -> Result<Arc<Envelope>, DecodeError> {
     StoredEnvelope::decode(bytes)?.resolve(cluster)
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use prost::Message as _;
-use tandem_catalog::{Catalog, DeltaChains, Envelope, Event, ProjectEvent};
+use tandem_catalog::{ClusterCatalog, DeltaChains, Envelope, Event, ProjectEvent};
 use tandem_model::ProjectState;
 
 use super::delta::{Delta, Schema, Subject};
@@ -39,12 +39,12 @@ impl StoredEnvelope {
     }
 
     /// Stores small changes of large subjects as deltas; `None` if there are none. `encoded` is the whole envelope, and
-    /// `root` is the catalog before it.
+    /// `cluster` is the catalog before it.
     pub(crate) fn with_deltas(
         schema: Schema,
         envelope: &Envelope,
         encoded: &[u8],
-        cluster: &Catalog,
+        cluster: &ClusterCatalog,
     ) -> Option<Self> {
         let project = envelope.actor.project;
         let outlines = Outline::of(encoded).ok()?.events;
@@ -124,8 +124,8 @@ impl StoredEnvelope {
         self.deltas.values().map(|delta| delta.whole_bytes()).sum()
     }
 
-    /// The whole envelope. `root` is the catalog at the revision before it.
-    pub(crate) fn resolve(&self, cluster: &Catalog) -> Parsed<Arc<Envelope>> {
+    /// The whole envelope. `cluster` is the catalog at the revision before it.
+    pub(crate) fn resolve(&self, cluster: &ClusterCatalog) -> Parsed<Arc<Envelope>> {
         self.resolve_with(|delta| {
             let former = delta
                 .subject()

@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Compaction, Envelope};
+use tandem_catalog::{ClusterCatalog, Compaction, Envelope};
 use tandem_model::Revision;
 
 use crate::codec;
@@ -35,7 +35,7 @@ pub(crate) async fn build_base(journal: &Arc<Journal>, compaction: Compaction) -
 struct Replay {
     journal: Arc<Journal>,
     cursor: Cursor,
-    catalog: Catalog,
+    catalog: ClusterCatalog,
     head: BaseHead,
     /// The envelope that was applied last.
     envelope: Option<Arc<Envelope>>,
@@ -45,7 +45,7 @@ impl Replay {
     fn from_base(journal: Arc<Journal>) -> io::Result<Self> {
         let catalog = match journal.base() {
             Some(_) => SnapshotFile::at(journal.base_path()).read()?.catalog,
-            None => Catalog::default(),
+            None => ClusterCatalog::default(),
         };
         let base = journal.base().unwrap_or_default();
         Ok(Self {

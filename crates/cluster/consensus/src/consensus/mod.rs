@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use openraft::async_runtime::watch::WatchReceiver;
-use tandem_catalog::{Catalog, Cut, Envelope};
+use tandem_catalog::{ClusterCatalog, Cut, Envelope};
 use tandem_model::{EventId, Revision};
 use tandem_tasks::TaskGroup;
 use tandem_telemetry::spans;
@@ -219,7 +219,7 @@ impl Consensus {
     /// [`SubmitError`] distinguishes a refusal, a change that was not applied, and one that may have been.
     pub async fn submit<F, R>(&self, decide: F) -> Result<Recorded, SubmitError<R>>
     where
-        F: FnOnce(&Catalog) -> Result<Envelope, R> + Send + 'static,
+        F: FnOnce(&ClusterCatalog) -> Result<Envelope, R> + Send + 'static,
         R: fmt::Debug + fmt::Display + Send + 'static,
     {
         self.propose(None, decide).await
@@ -238,7 +238,7 @@ impl Consensus {
         decide: F,
     ) -> Result<Recorded, SubmitError<R>>
     where
-        F: FnOnce(&Catalog) -> Result<Envelope, R> + Send + 'static,
+        F: FnOnce(&ClusterCatalog) -> Result<Envelope, R> + Send + 'static,
         R: fmt::Debug + fmt::Display + Send + 'static,
     {
         // Every node knows the recorded ids, so a repeat needs neither the leader nor a quorum.
@@ -261,7 +261,7 @@ impl Consensus {
         decide: F,
     ) -> Result<Recorded, SubmitError<R>>
     where
-        F: FnOnce(&Catalog) -> Result<Envelope, R> + Send + 'static,
+        F: FnOnce(&ClusterCatalog) -> Result<Envelope, R> + Send + 'static,
         R: fmt::Debug + fmt::Display + Send + 'static,
     {
         let leader = self.context.raft.server_metrics();
@@ -476,7 +476,7 @@ impl Consensus {
 
     /// The catalog at the last applied revision.
     #[must_use]
-    pub fn catalog(&self) -> Arc<Catalog> {
+    pub fn catalog(&self) -> Arc<ClusterCatalog> {
         self.published.catalog.load_full()
     }
 

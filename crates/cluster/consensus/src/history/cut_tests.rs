@@ -5,7 +5,9 @@ use std::sync::Arc;
 
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
-use tandem_catalog::{Catalog, Change, Compaction, Cut, Envelope, Event, Object, ProjectEvent};
+use tandem_catalog::{
+    Change, ClusterCatalog, Compaction, Cut, Envelope, Event, Object, ProjectEvent,
+};
 use tandem_model::{
     ApiKeyId, Expectation, InboundTrunk, InboundTrunkSpec, PhoneNumber, PinInput, PolicyTest,
     Project, ProjectId, ProjectSpec, ProjectState, Revision, Stamps, Timestamp, TrunkId,
@@ -110,7 +112,7 @@ struct Model {
     /// From revision 1 on.
     envelopes: Vec<Arc<Envelope>>,
     /// From revision 0 on.
-    catalogs: Vec<Catalog>,
+    catalogs: Vec<ClusterCatalog>,
     revisions_with_deltas: usize,
     dir: TempDir,
 }
@@ -122,7 +124,7 @@ impl Model {
             journal: Arc::new(Journal::open(dir.path(), mpsc::channel(1).0).unwrap()),
             index: Index::default(),
             envelopes: Vec::new(),
-            catalogs: vec![Catalog::default()],
+            catalogs: vec![ClusterCatalog::default()],
             revisions_with_deltas: 0,
             dir,
         }
@@ -152,7 +154,7 @@ impl Model {
         model
     }
 
-    fn catalog(&self) -> &Catalog {
+    fn catalog(&self) -> &ClusterCatalog {
         self.catalogs.last().unwrap()
     }
 
@@ -208,7 +210,7 @@ impl Model {
 
     /// Compares all revisions that are kept, from the latest to the oldest.
     fn assert_matches(&self, history: &History, project: ProjectId) {
-        let expected = |at: u64| self.catalogs[at as usize].of_project(project);
+        let expected = |at: u64| self.catalogs[at as usize].view_or_closed(project);
         let cut = history.cut();
         let last = history.revision();
         for at in (cut.revision.0..=last.0).rev() {
@@ -359,7 +361,13 @@ fn neighbours_of_a_version_are_read_without_the_whole_chain() {
 
     for at in (30..90).rev().chain(91..=100) {
         let found = objects(&model.history(), at).unwrap();
-        assert!(model.catalogs[at as usize].objects().eq(found), "{at}");
+        assert!(
+            model.catalogs[at as usize]
+                .default_project()
+                .objects()
+                .eq(found),
+            "{at}"
+        );
     }
     assert!(objects(&model.history(), 2).is_err());
 }

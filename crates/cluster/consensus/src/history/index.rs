@@ -7,7 +7,7 @@
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_model::Revision;
 use tandem_tasks::lock;
 
@@ -68,7 +68,7 @@ impl Index {
     pub(crate) fn history(
         &self,
         journal: &Journal,
-        catalog: Arc<Catalog>,
+        catalog: Arc<ClusterCatalog>,
     ) -> Result<History, JournalError> {
         History::new(self.versions(journal, catalog.revision())?, catalog)
     }

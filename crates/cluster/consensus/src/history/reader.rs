@@ -9,7 +9,8 @@ use std::io;
 use std::sync::Arc;
 
 use tandem_catalog::{
-    Actor, Catalog, Change, Compaction, Cut, Envelope, Event, Object, ProjectEvent,
+    Actor, Change, ClusterCatalog, Compaction, Cut, Envelope, Event, Object, ProjectCatalog,
+    ProjectEvent, Rotations,
 };
 use tandem_model::{ProjectId, ProjectScope, ProjectState, Revision, Timestamp};
 
@@ -34,7 +35,8 @@ pub struct History {
     cut: Cut,
     /// The time from which the revision of the cut was current.
     oldest_time: Timestamp,
-    catalog: Arc<Catalog>,
+    cluster: Arc<ClusterCatalog>,
+    catalog: Arc<ProjectCatalog>,
     /// The projects whose revisions are listed.
     listed: ProjectScope,
 }
@@ -77,9 +79,9 @@ impl Order {
 }
 
 impl History {
-    pub(super) fn new(versions: Versions, catalog: Arc<Catalog>) -> Result<Self> {
-        let mut cut = catalog.compaction().cut;
-        let mut oldest_time = catalog.compaction().revision_time;
+    pub(super) fn new(versions: Versions, cluster: Arc<ClusterCatalog>) -> Result<Self> {
+        let mut cut = cluster.compaction().cut;
+        let mut oldest_time = cluster.compaction().revision_time;
         // After a restart, the files may have a cut that the catalog has not applied again yet.
         let base = versions.base();
         if base.cut.is_after(cut) {
@@ -88,9 +90,9 @@ impl History {
                 unix_nanos: base.time,
             };
         }
-        if cut.revision > catalog.revision() {
+        if cut.revision > cluster.revision() {
             return Err(JournalError::Missing {
-                first: catalog.revision().next(),
+                first: cluster.revision().next(),
                 last: cut.revision,
             });
         }
@@ -98,8 +100,9 @@ impl History {
             versions,
             cut,
             oldest_time,
-            listed: ProjectScope::One(catalog.project_id()),
-            catalog,
+            listed: ProjectScope::One(ProjectId::DEFAULT),
+            catalog: Arc::clone(cluster.default_project()),
+            cluster,
         })
     }
 
@@ -107,7 +110,7 @@ impl History {
     #[must_use]
     pub fn of_project(self, project: ProjectId) -> Self {
         Self {
-            catalog: Arc::new(self.catalog.of_project(project)),
+            catalog: self.cluster.view_or_closed(project),
             listed: ProjectScope::One(project),
             ..self
         }
@@ -121,6 +124,7 @@ impl History {
             versions: self.versions.clone(),
             cut: self.cut,
             oldest_time: self.oldest_time,
+            cluster: Arc::clone(&self.cluster),
             catalog: Arc::clone(&self.catalog),
             listed,
         }
@@ -140,7 +144,13 @@ impl History {
     /// The facts that remain of the dropped revisions.
     #[must_use]
     pub fn compaction(&self) -> &Compaction {
-        self.catalog.compaction()
+        self.cluster.compaction()
+    }
+
+    /// The vault keys that have been in use up to the present revision.
+    #[must_use]
+    pub fn rotations(&self) -> &Rotations {
+        self.cluster.rotations()
     }
 
     /// The hash of this project's export at the cut; `None` if the project had no revision until then.
@@ -321,7 +331,7 @@ impl History {
     }
 
     /// The catalog with the objects of a revision. The cost grows with the number of objects that changed since.
-    pub fn catalog_at(&self, revision: Revision) -> Result<Catalog> {
+    pub fn catalog_at(&self, revision: Revision) -> Result<ProjectCatalog> {
         let all = Filter::default();
         let changes = self.changes(&all, self.revision(), revision, ObjectKey::default())?;
         let changes: Result<Vec<_>> = changes.map(|found| Ok(found?.1)).collect();

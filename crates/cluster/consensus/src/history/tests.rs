@@ -7,7 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
-use tandem_catalog::{Catalog, Envelope, Event, Object};
+use tandem_catalog::{ClusterCatalog, Envelope, Event, Object};
 use tandem_model::{InboundTrunk, InboundTrunkSpec, Revision, Stamps, Timestamp, TrunkId};
 use tempfile::tempdir;
 use tokio::sync::mpsc;
@@ -22,7 +22,7 @@ const OBJECTS: u32 = 12;
 /// Random envelopes, and the catalog of each revision from 0 on.
 struct Model {
     envelopes: Vec<Envelope>,
-    catalogs: Vec<Catalog>,
+    catalogs: Vec<ClusterCatalog>,
 }
 
 /// Every second id differs from others only after the length of a key.
@@ -52,7 +52,7 @@ impl Model {
     fn new() -> Self {
         let mut random = StdRng::seed_from_u64(16);
         let mut envelopes = Vec::new();
-        let mut catalogs = vec![Catalog::default()];
+        let mut catalogs = vec![ClusterCatalog::default()];
         for revision in 1..=LAST {
             // The clock is set back for revision 200.
             let unix_nanos = if revision == 200 { 5 } else { revision * 10 };
@@ -93,7 +93,10 @@ impl Model {
     }
 
     fn objects(&self, at: u64) -> Vec<Object> {
-        self.catalogs[at as usize].objects().collect()
+        self.catalogs[at as usize]
+            .default_project()
+            .objects()
+            .collect()
     }
 }
 

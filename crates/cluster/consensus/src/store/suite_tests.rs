@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use openraft::StorageError;
 use openraft::testing::log::{StoreBuilder, Suite};
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{ClusterCatalog, Envelope};
 use tandem_model::Revision;
 use tempfile::TempDir;
 use tokio::sync::mpsc;
@@ -18,8 +18,8 @@ use crate::types::TypeConfig;
 struct NullObserver;
 
 impl Observer for NullObserver {
-    fn applied(&self, _: &[(Revision, Arc<Envelope>)], _: &Arc<Catalog>) {}
-    fn installed(&self, _: &Arc<Catalog>) {}
+    fn applied(&self, _: &[(Revision, Arc<Envelope>)], _: &Arc<ClusterCatalog>) {}
+    fn installed(&self, _: &Arc<ClusterCatalog>) {}
 }
 
 struct Builder;

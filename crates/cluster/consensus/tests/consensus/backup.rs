@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Cut, Envelope, Event};
+use tandem_catalog::{ClusterCatalog, Cut, Envelope, Event};
 use tandem_consensus::{
     BackupError, Consensus, ConsensusOwner, JournalError, Member, RestoreError, Summary, restore,
     verify,
@@ -67,10 +67,10 @@ async fn restored_node_has_catalog_history_and_secrets() {
         assert_eq!(made.expect("recorded").revision, Revision(revision));
         assert_eq!(journal(&consensus)[..310], history[..]);
         let now = consensus.catalog();
-        for trunk in catalog.inbound_trunks() {
-            assert_eq!(now.inbound_trunk(&trunk.id), Some(trunk));
+        for trunk in catalog.default_project().inbound_trunks() {
+            assert_eq!(now.default_project().inbound_trunk(&trunk.id), Some(trunk));
         }
-        assert_eq!(now.object_count() as u64, revision);
+        assert_eq!(now.default_project().object_count() as u64, revision);
         close(consensus, owner).await;
     }
 }
@@ -179,7 +179,12 @@ async fn backup_after_cut_begins_with_base() {
                 })
                 .await;
             let node = cluster.node(id);
-            assert!(node.catalog().inbound_trunks().eq(catalog.inbound_trunks()));
+            assert!(
+                node.catalog()
+                    .default_project()
+                    .inbound_trunks()
+                    .eq(catalog.default_project().inbound_trunks())
+            );
             assert_eq!(
                 node.journal(cut.first_envelope(), 9).expect("readable"),
                 history
@@ -405,7 +410,7 @@ async fn compact(consensus: &Consensus, cut: Cut) {
 /// The revision at which a test records [`create_secret`].
 const SECRET_AT: u64 = 301;
 
-fn create_secret(_: &Catalog) -> Result<Envelope, &'static str> {
+fn create_secret(_: &ClusterCatalog) -> Result<Envelope, &'static str> {
     let mut made = InboundTrunk::clone(&trunk(SECRET_AT));
     made.spec.auth = Auth {
         username: "user".into(),

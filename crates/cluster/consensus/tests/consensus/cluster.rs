@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::StreamExt;
-use tandem_catalog::{Catalog, Event};
+use tandem_catalog::{ClusterCatalog, Event};
 use tandem_consensus::peers::{Hello, PeerError, Purpose, SCHEMA, Transport, wire};
 use tandem_consensus::{
     Leader, MembershipError, NotAdmitted, NotApplied, Role, SchemaLevel, SubmitError, Unknown,
@@ -119,7 +119,12 @@ async fn isolated_leader_refuses_writes() {
     memory.heal();
     cluster.assert_equal(Revision(20)).await;
     let catalog = cluster.node(old).catalog();
-    assert!(catalog.inbound_trunk(&trunk(900).id).is_none());
+    assert!(
+        catalog
+            .default_project()
+            .inbound_trunk(&trunk(900).id)
+            .is_none()
+    );
     cluster.stop_all().await;
 }
 
@@ -138,7 +143,7 @@ async fn duplicate_event_after_leader_change() {
     cluster.stop(old).await;
 
     let new = cluster.record_anywhere(10, &[old]).await;
-    let unasked = |_: &Catalog| panic!("a recorded command is not decided again");
+    let unasked = |_: &ClusterCatalog| panic!("a recorded command is not decided again");
     let again = cluster
         .node(new)
         .submit_once::<_, &'static str>(event.clone(), unasked);
@@ -413,7 +418,7 @@ async fn deltas_wait_for_the_last_member() {
         }
         Arc::make_mut(&mut large).spec.metadata = "m".repeat(5_000 + step).into();
         let change = support::envelope(vec![Event::InboundTrunkUpdated(Arc::clone(&large))]);
-        node.submit(move |_: &Catalog| Ok::<_, &str>(change))
+        node.submit(move |_: &ClusterCatalog| Ok::<_, &str>(change))
             .await
             .expect("recorded");
         assert_eq!(node.catalog().delta_chains().is_empty(), step < 4);
@@ -423,7 +428,11 @@ async fn deltas_wait_for_the_last_member() {
     cluster.start(follower).await;
     cluster.assert_equal(Revision(4)).await;
     assert_eq!(
-        cluster.node(follower).catalog().inbound_trunk(&large.id),
+        cluster
+            .node(follower)
+            .catalog()
+            .default_project()
+            .inbound_trunk(&large.id),
         Some(&large)
     );
     cluster.stop_all().await;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::{
-    Actor, Catalog, Envelope, Event, Origin, ProjectEvent, TokenRevocation, TokensRevoked,
+    Actor, ClusterCatalog, Envelope, Event, Origin, ProjectEvent, TokenRevocation, TokensRevoked,
 };
 use tandem_consensus::{DecodeError, decode, decode_after, encode};
 use tandem_model::{
@@ -44,7 +44,7 @@ fn fixtures_are_read_and_written() {
 #[test]
 fn stored_delta_keeps_its_meaning() {
     let read = |name| fs::read(fixture(name)).expect("the fixture").into();
-    let mut catalog = Catalog::default();
+    let mut catalog = ClusterCatalog::default();
     catalog.apply(&decode(read("delta_former.bin")).expect("an envelope"));
 
     let changed = decode_after(&catalog, read("delta.bin")).expect("an envelope");

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use tandem_catalog::{AuditEntry, AuditedAction, Catalog, Event};
+use tandem_catalog::{AuditEntry, AuditedAction, ClusterCatalog, Event};
 use tandem_consensus::{Consensus, ConsensusOwner, OpenError};
 use tandem_model::{
     Account, AccountId, AccountSpec, CountryRoute, CountryRouteSpec, Destination, Expectation,
@@ -29,7 +29,12 @@ async fn acknowledged_envelopes_survive_restart() {
     let (consensus, owner) = open(dir.path(), Arc::clone(&seen)).await.expect("opens");
     let after = consensus.catalog();
     assert_eq!(after.revision(), Revision(100));
-    assert!(after.inbound_trunks().eq(before.inbound_trunks()));
+    assert!(
+        after
+            .default_project()
+            .inbound_trunks()
+            .eq(before.default_project().inbound_trunks())
+    );
     assert_eq!(seen.installed(), 1);
     assert_eq!(
         consensus.journal(Revision(41), 3).expect("readable").len(),
@@ -56,7 +61,10 @@ async fn catalog_from_snapshot_and_log() {
     for expected in [3_050, 3_051] {
         let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
         assert_eq!(consensus.catalog().revision(), Revision(expected));
-        assert_eq!(consensus.catalog().object_count() as u64, expected);
+        assert_eq!(
+            consensus.catalog().default_project().object_count() as u64,
+            expected
+        );
         record(&consensus, expected + 1..=expected + 1).await;
         let journal = consensus
             .journal(Revision(1), usize::MAX)
@@ -250,7 +258,7 @@ async fn snapshot_has_country_routes_and_webhooks() {
         Event::AccountCreated(Arc::clone(&account)),
         Event::RouteSetCreated(Arc::clone(&set)),
     ];
-    let decide = |_: &Catalog| -> Result<_, &'static str> { Ok(envelope(events)) };
+    let decide = |_: &ClusterCatalog| -> Result<_, &'static str> { Ok(envelope(events)) };
     consensus.submit(decide).await.expect("recorded");
     owner.snapshot().await;
     let path = dir.path().join("snapshot/catalog");
@@ -263,12 +271,18 @@ async fn snapshot_has_country_routes_and_webhooks() {
     let (consensus, owner) = open(dir.path(), Arc::clone(&seen)).await.expect("opens");
     assert_eq!((seen.installed(), seen.applied()), (1, Vec::new()));
     let catalog = consensus.catalog();
-    assert_eq!(catalog.country_route(route.destination), Some(&route));
-    assert_eq!(catalog.route_set(&set.id), Some(&set));
-    assert_eq!(catalog.webhook_key(), Some(&key));
-    assert_eq!(catalog.policy_tests()[..], tests[..]);
-    assert_eq!(catalog.webhook(&webhook.id), Some(&webhook));
-    assert!(catalog.accounts().iter().eq([&account]));
+    assert_eq!(
+        catalog.default_project().country_route(route.destination),
+        Some(&route)
+    );
+    assert_eq!(catalog.default_project().route_set(&set.id), Some(&set));
+    assert_eq!(catalog.default_project().webhook_key(), Some(&key));
+    assert_eq!(catalog.default_project().policy_tests()[..], tests[..]);
+    assert_eq!(
+        catalog.default_project().webhook(&webhook.id),
+        Some(&webhook)
+    );
+    assert!(catalog.default_project().accounts().iter().eq([&account]));
     close(consensus, owner).await;
 }
 
@@ -283,7 +297,7 @@ async fn snapshot_keeps_the_count_of_trailing_audit_entries() {
         node_id: 1,
     };
     let events = vec![Event::Audited(entry)];
-    let decide = |_: &Catalog| -> Result<_, &'static str> { Ok(envelope(events)) };
+    let decide = |_: &ClusterCatalog| -> Result<_, &'static str> { Ok(envelope(events)) };
     consensus.submit(decide).await.expect("recorded");
     owner.snapshot().await;
     while !dir.path().join("snapshot/catalog").exists() {
@@ -294,7 +308,13 @@ async fn snapshot_keeps_the_count_of_trailing_audit_entries() {
     let seen = Arc::new(RecordingObserver::default());
     let (consensus, owner) = open(dir.path(), Arc::clone(&seen)).await.expect("opens");
     assert_eq!((seen.installed(), seen.applied()), (1, Vec::new()));
-    assert_eq!(consensus.catalog().revisions_since_change(), 1);
+    assert_eq!(
+        consensus
+            .catalog()
+            .default_project()
+            .revisions_since_change(),
+        1
+    );
     close(consensus, owner).await;
 }
 

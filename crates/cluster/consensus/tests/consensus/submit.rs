@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Envelope, Event};
+use tandem_catalog::{ClusterCatalog, Envelope, Event};
 use tandem_consensus::{NotApplied, SubmitError};
 use tandem_model::Revision;
 use tempfile::tempdir;
@@ -28,8 +28,8 @@ async fn concurrent_conflicts_are_refused() {
 async fn decision_without_events_waits_for_its_base() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
-    let look = |catalog: &Catalog| -> Result<Envelope, &'static str> {
-        assert_eq!(catalog.inbound_trunks().count(), 1);
+    let look = |catalog: &ClusterCatalog| -> Result<Envelope, &'static str> {
+        assert_eq!(catalog.default_project().inbound_trunks().count(), 1);
         Ok(envelope(Vec::new()))
     };
     let (created, looked) = tokio::join!(consensus.submit(create_trunk(1)), async {
@@ -76,7 +76,7 @@ async fn observer_precedes_answer() {
 async fn too_large_envelope_is_refused() {
     let dir = tempdir().expect("a directory");
     let (consensus, owner) = open(dir.path(), Arc::default()).await.expect("opens");
-    let huge = |_: &Catalog| -> Result<Envelope, &'static str> {
+    let huge = |_: &ClusterCatalog| -> Result<Envelope, &'static str> {
         let mut trunk = trunk(1);
         Arc::make_mut(&mut trunk).spec.metadata = "m".repeat(17 << 20).into();
         Ok(envelope(vec![Event::InboundTrunkCreated(trunk)]))

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use rand::Rng;
 use rand::rngs::StdRng;
-use tandem_catalog::{Actor, Catalog, Cut, Envelope, Event};
+use tandem_catalog::{Actor, ClusterCatalog, Cut, Envelope, Event};
 use tandem_model::{
     EventId, InboundTrunk, InboundTrunkSpec, PhoneNumber, Stamps, Timestamp, TrunkId,
 };
@@ -50,7 +50,7 @@ impl Change {
     /// The change as a submission.
     pub(crate) fn decide(
         self,
-    ) -> impl FnOnce(&Catalog) -> Result<Envelope, &'static str> + Send + 'static {
+    ) -> impl FnOnce(&ClusterCatalog) -> Result<Envelope, &'static str> + Send + 'static {
         move |catalog| {
             Ok(Envelope {
                 event_id: EventId::from_random(0),
@@ -64,9 +64,10 @@ impl Change {
     }
 
     /// The right answer to this change for a catalog.
-    pub(crate) fn events(self, catalog: &Catalog) -> Result<Vec<Event>, &'static str> {
+    pub(crate) fn events(self, catalog: &ClusterCatalog) -> Result<Vec<Event>, &'static str> {
         let stored = |trunk| {
             catalog
+                .default_project()
                 .inbound_trunk(&trunk_id(trunk))
                 .ok_or("it does not exist")
         };

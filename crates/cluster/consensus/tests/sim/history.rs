@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, Mutex};
 
-use tandem_catalog::{Catalog, Envelope};
+use tandem_catalog::{ClusterCatalog, Envelope};
 use tandem_consensus::{NodeId, Observer};
 use tandem_model::{EventId, Revision};
 use tokio::time::Instant;
@@ -104,8 +104,8 @@ impl History {
     }
 
     /// The catalog at each revision, beginning with the empty one.
-    pub(crate) fn catalogs(&self) -> Vec<Catalog> {
-        let mut catalog = Catalog::default();
+    pub(crate) fn catalogs(&self) -> Vec<ClusterCatalog> {
+        let mut catalog = ClusterCatalog::default();
         let mut catalogs = vec![catalog.clone()];
         for envelope in self.envelopes().into_values() {
             catalog.apply(envelope);
@@ -169,7 +169,7 @@ pub(crate) struct RecordingObserver {
 }
 
 impl Observer for RecordingObserver {
-    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<Catalog>) {
+    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<ClusterCatalog>) {
         let last = catalog.revision();
         let applied = envelopes.iter().map(|(revision, envelope)| Applied {
             node: self.node,
@@ -186,7 +186,7 @@ impl Observer for RecordingObserver {
         });
     }
 
-    fn installed(&self, catalog: &Arc<Catalog>) {
+    fn installed(&self, catalog: &Arc<ClusterCatalog>) {
         let installed = Installed {
             node: self.node,
             life: self.life,
@@ -199,14 +199,14 @@ impl Observer for RecordingObserver {
 }
 
 /// A hash of all objects that the clients create.
-pub(crate) fn digest(catalog: &Catalog) -> u64 {
+pub(crate) fn digest(catalog: &ClusterCatalog) -> u64 {
     let mut hasher = DefaultHasher::new();
     catalog.revision().0.hash(&mut hasher);
     catalog
         .cut()
         .map(|cut| cut.first_envelope().0)
         .hash(&mut hasher);
-    for trunk in catalog.inbound_trunks() {
+    for trunk in catalog.default_project().inbound_trunks() {
         trunk.id.as_str().hash(&mut hasher);
         trunk.spec.name.hash(&mut hasher);
         for number in &trunk.spec.numbers {

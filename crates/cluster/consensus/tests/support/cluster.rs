@@ -258,7 +258,12 @@ impl Cluster {
             })
             .await;
             let node = self.node(*id);
-            let trunks: Vec<_> = node.catalog().inbound_trunks().cloned().collect();
+            let trunks: Vec<_> = node
+                .catalog()
+                .default_project()
+                .inbound_trunks()
+                .cloned()
+                .collect();
             let journal = node.journal(Revision(1), usize::MAX).expect("readable");
             assert_eq!(journal.len() as u64, revision.0, "node {id}");
             match &first {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use tandem_catalog::{Actor, Catalog, Envelope, Event};
+use tandem_catalog::{Actor, ClusterCatalog, Envelope, Event};
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, Distance, NoPeers, NotApplied, Observer, OpenError,
     Profile, Recorded, Retention, Start, SubmitError, Timing, Unknown,
@@ -52,13 +52,13 @@ impl RecordingObserver {
 }
 
 impl Observer for RecordingObserver {
-    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<Catalog>) {
+    fn applied(&self, envelopes: &[(Revision, Arc<Envelope>)], catalog: &Arc<ClusterCatalog>) {
         let revisions = envelopes.iter().map(|(revision, _)| *revision);
         assert_eq!(revisions.clone().next_back(), Some(catalog.revision()));
         self.applied.lock().expect("not poisoned").extend(revisions);
     }
 
-    fn installed(&self, _catalog: &Arc<Catalog>) {
+    fn installed(&self, _catalog: &Arc<ClusterCatalog>) {
         *self.installed.lock().expect("not poisoned") += 1;
     }
 }
@@ -113,10 +113,10 @@ pub(crate) fn trunk(number: u64) -> Arc<InboundTrunk> {
 /// Creates a trunk, unless its number exists.
 pub(crate) fn create_trunk(
     number: u64,
-) -> impl FnOnce(&Catalog) -> Result<Envelope, &'static str> + Send + 'static {
+) -> impl FnOnce(&ClusterCatalog) -> Result<Envelope, &'static str> + Send + 'static {
     move |catalog| {
         let trunk = trunk(number);
-        if catalog.inbound_trunk(&trunk.id).is_some() {
+        if catalog.default_project().inbound_trunk(&trunk.id).is_some() {
             return Err("there is one");
         }
         Ok(envelope(vec![Event::InboundTrunkCreated(trunk)]))
@@ -159,6 +159,7 @@ async fn record_one(consensus: &Consensus, number: u64) {
             Err(SubmitError::Refused(_)) if is_unknown => {
                 if consensus
                     .catalog()
+                    .default_project()
                     .inbound_trunk(&trunk(number).id)
                     .is_some()
                 {

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Event};
+use tandem_catalog::{ClusterCatalog, Event};
 use tandem_consensus::{Consensus, ConsensusOwner, SubmitError};
 use tandem_model::{InboundTrunk, Revision};
 
@@ -49,7 +49,7 @@ pub(crate) async fn write_until_killed() {
 
 async fn write(consensus: &Consensus, owner: &ConsensusOwner, first: u64) {
     for number in first.. {
-        let decide = move |_: &Catalog| -> Result<_, &'static str> {
+        let decide = move |_: &ClusterCatalog| -> Result<_, &'static str> {
             Ok(envelope(vec![Event::InboundTrunkCreated(sized_trunk(
                 number,
             ))]))
@@ -161,12 +161,15 @@ pub(crate) async fn verify(dir: &Path, acknowledged: &mut Acknowledged) {
         revisions.eq(1..=catalog.revision().0),
         "the journal is whole"
     );
-    let mut folded = Catalog::default();
+    let mut folded = ClusterCatalog::default();
     for (_, envelope) in &journal {
         folded.apply(envelope);
     }
     assert!(
-        folded.inbound_trunks().eq(catalog.inbound_trunks()),
+        folded
+            .default_project()
+            .inbound_trunks()
+            .eq(catalog.default_project().inbound_trunks()),
         "the journal is the catalog"
     );
 

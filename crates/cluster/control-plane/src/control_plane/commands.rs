@@ -5,7 +5,7 @@ mod log;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use tandem_catalog::{Actor, Catalog, Command, Envelope, Facts, Refusal};
+use tandem_catalog::{Actor, ClusterCatalog, Command, Envelope, Facts, ProjectCatalog, Refusal};
 use tandem_consensus::{NotApplied, Recorded, SubmitError, Unknown};
 use tandem_dispatch::policy_tests;
 use tandem_model::{EventId, ProjectId, Revision};
@@ -107,7 +107,7 @@ impl ControlPlane {
             let event_id = event_id.clone();
             let view = Arc::clone(&self.inner.view);
             let vault = self.vault().clone();
-            move |catalog: &Catalog| -> Result<Envelope, Undecidable> {
+            move |catalog: &ClusterCatalog| -> Result<Envelope, Undecidable> {
                 // Randomness and time are fixed here, on the deciding node. Replicas only apply the resulting events.
                 let facts = Facts {
                     event_id: event_id.clone(),
@@ -122,7 +122,7 @@ impl ControlPlane {
                 let recent = view.routing().of_project(project);
                 policy_tests::check_change(
                     &recent,
-                    &catalog.of_project(project),
+                    &catalog.view_or_closed(project),
                     &envelope.events,
                 )?;
                 Ok(envelope)
@@ -184,7 +184,7 @@ impl ControlPlane {
     ) -> Result<Recorded, SubmitError<Undecidable>> {
         if project.is_default() {
             let event_id = submission.event_id.clone();
-            let decide = move |cluster: &Catalog| submission.decide_in_log(cluster);
+            let decide = move |cluster: &ClusterCatalog| submission.decide_in_log(cluster);
             return self.consensus().submit_once(event_id, decide).await;
         }
         let writer = self.writer(project);
@@ -231,10 +231,18 @@ impl ControlPlane {
     fn may_have_led_to(&self, command: &Command, recorded: &Envelope) -> bool {
         let vault = self.vault();
         // A catalog without objects, so that resealing does not replace the secrets of either side by stored ones.
-        let catalog = self.catalog().only_rotations();
+        let catalog = ProjectCatalog::default();
+        let cluster = self.cluster_catalog();
+        let rotations = cluster.rotations();
         let mut recorded = recorded.clone();
-        vault.resealing(&catalog, |resealing| resealing.events(&mut recorded.events));
-        once::may_have_led_to(vault, &resealed(vault, &catalog, command), &recorded)
+        vault.resealing(rotations, &catalog, |resealing| {
+            resealing.events(&ClusterCatalog::default(), &mut recorded.events)
+        });
+        once::may_have_led_to(
+            vault,
+            &resealed(vault, rotations, &catalog, command),
+            &recorded,
+        )
     }
 
     /// Whether this node has applied the event, so that a repeat of its request needs no leader. Only the newest events

@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Cut, Envelope};
+use tandem_catalog::{Cut, Envelope, ProjectCatalog};
 use tandem_consensus::history::History;
 use tandem_consensus::{Backup, JournalError};
 use tandem_model::{EventId, ProjectScope, Revision};
@@ -45,7 +45,7 @@ impl ControlPlane {
     pub async fn catalog_before(
         &self,
         event_id: Option<&EventId>,
-    ) -> Result<Arc<Catalog>, JournalError> {
+    ) -> Result<Arc<ProjectCatalog>, JournalError> {
         // The catalog is read first. In the other order, the event could be applied between the two reads, and the
         // repeat would get a catalog that already contains it.
         let latest = self.catalog();
@@ -59,7 +59,10 @@ impl ControlPlane {
     ///
     /// # Errors
     /// As [`Self::read_history`]; [`JournalError::Missing`] also if this node has not applied the revision.
-    pub async fn catalog_at(&self, revision: Revision) -> Result<Arc<Catalog>, JournalError> {
+    pub async fn catalog_at(
+        &self,
+        revision: Revision,
+    ) -> Result<Arc<ProjectCatalog>, JournalError> {
         let present = self.catalog();
         if revision == present.revision() {
             return Ok(present);
@@ -72,7 +75,9 @@ impl ControlPlane {
         let vault = self.vault().clone();
         let read = move |history: &History| {
             let catalog = history.catalog_at(revision)?;
-            let retagged = vault.resealing(&catalog, |resealing| resealing.retagged_catalog());
+            let retagged = vault.resealing(history.rotations(), &catalog, |resealing| {
+                resealing.retagged_catalog()
+            });
             Ok(Arc::new(retagged.unwrap_or(catalog)))
         };
         self.read_history(read).await

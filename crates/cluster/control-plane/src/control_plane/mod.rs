@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use arc_swap::Guard;
 use tandem_call_log::CallLog;
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog, Projects};
 use tandem_consensus::peers::Transport;
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, NoPeers, NodeId, OpenError, Profile, Retention,
@@ -34,7 +34,7 @@ pub use commands::{ExecuteError, Receipt, Request};
 
 /// A handle to the control plane. Clones share its state.
 ///
-/// The handle of a node has the root catalog, and the calls of all projects. Code that serves a client gets the handle of
+/// The handle of a node has the catalog of the default project, and the calls of all projects. Code that serves a client gets the handle of
 /// that client's project, from [`Self::of_project`].
 #[derive(Clone)]
 pub struct ControlPlane {
@@ -199,24 +199,32 @@ impl ControlPlane {
         &self.inner.consensus
     }
 
-    /// The catalog of the last applied revision. That of a project is [redacted](Catalog::redacted), because clients read it.
+    /// The catalog of this handle's project at the last applied revision. It is [redacted](ProjectCatalog::redacted), because
+    /// clients read it.
     #[must_use]
-    pub fn catalog(&self) -> Arc<Catalog> {
-        let cluster = self.inner.consensus.catalog();
-        if self.project.is_default() {
-            return cluster;
-        }
-        Arc::new(cluster.of_project(self.project).redacted())
+    pub fn catalog(&self) -> Arc<ProjectCatalog> {
+        self.catalog_of(self.project).redacted()
     }
 
-    /// The complete catalog of any project, for code that serves calls.
+    /// The complete catalog of any project, for code that serves calls; see [`ClusterCatalog::view_or_closed`].
     #[must_use]
-    pub fn catalog_of(&self, project: ProjectId) -> Arc<Catalog> {
-        let cluster = self.inner.consensus.catalog();
-        if project.is_default() {
-            return cluster;
+    pub fn catalog_of(&self, project: ProjectId) -> Arc<ProjectCatalog> {
+        self.cluster_catalog().view_or_closed(project)
+    }
+
+    /// The settings of the cluster and of all projects, whichever project this handle has.
+    #[must_use]
+    pub fn cluster_catalog(&self) -> Arc<ClusterCatalog> {
+        self.inner.consensus.catalog()
+    }
+
+    /// The customers that this handle's project may know of: all for the default project, and none for any other.
+    #[must_use]
+    pub fn customers(&self) -> Projects {
+        if !self.project.is_default() {
+            return Projects::default();
         }
-        Arc::new(cluster.of_project(project))
+        self.cluster_catalog().projects().clone()
     }
 
     /// The limits of a project; `None` for the default project, which has none. A project that this node does not know yet

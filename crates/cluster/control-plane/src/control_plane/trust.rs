@@ -40,13 +40,13 @@ impl ControlPlane {
     #[must_use]
     pub fn anchors(&self) -> Anchors {
         let voters = self.voters().into_values().collect();
-        Anchors::new(self.catalog().trust().authorities(), voters)
+        Anchors::new(self.cluster_catalog().trust().authorities(), voters)
     }
 
     /// Waits until the catalog's authorities have a later epoch.
     pub async fn authorities_after(&self, epoch: u64) {
         let mut revisions = self.inner.view.revision();
-        let is_later = |_: &_| self.catalog().trust().authorities().epoch > epoch;
+        let is_later = |_: &_| self.cluster_catalog().trust().authorities().epoch > epoch;
         // The view lives as long as this handle.
         let _ = revisions.wait_for(is_later).await;
     }
@@ -88,7 +88,7 @@ impl ControlPlane {
     /// In a cluster with its own authority, only a node with a pinned key can be a member, and only with the right kind
     /// of pin a voter.
     pub(super) fn check_pin(&self, node: NodeId, as_voter: bool) -> Result<(), MembershipError> {
-        let catalog = self.catalog();
+        let catalog = self.cluster_catalog();
         // Only the leader's catalog is sure to have the pin, and other nodes refuse the change anyway.
         let is_checked = self.trust().is_some() && self.leader() == Leader::Here;
         if !is_checked || catalog.trust().authorities().accepts_files() {

@@ -29,7 +29,7 @@ impl ControlPlane {
         let Some(cluster) = self.cluster() else {
             return true;
         };
-        let catalog = self.catalog();
+        let catalog = self.cluster_catalog();
         if let Some(enrolment) = catalog.joining().enrolment(node) {
             return enrolment.role == JoinRole::Voter;
         }

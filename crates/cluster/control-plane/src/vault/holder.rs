@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use arc_swap::{ArcSwap, Guard};
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_model::{Sealed, VaultKeyId};
 use tandem_tasks::lock;
 use tokio::sync::watch;
@@ -98,7 +98,7 @@ impl KeyHolder {
     }
 
     /// Adds the earlier keys that another node's log has, each with the id of its successor, the oldest first.
-    pub fn open_former_keys(&self, former: &[(VaultKeyId, Sealed)], catalog: &Catalog) {
+    pub fn open_former_keys(&self, former: &[(VaultKeyId, Sealed)], catalog: &ClusterCatalog) {
         self.change(|ring| {
             for (successor, sealed) in former.iter().rev() {
                 ring.open_former(*successor, sealed);
@@ -130,7 +130,7 @@ impl KeyHolder {
         self.changes.subscribe()
     }
 
-    pub(crate) fn follow(&self, catalog: &Catalog) {
+    pub(crate) fn follow(&self, catalog: &ClusterCatalog) {
         self.change(|ring| ring.follow(catalog));
     }
 

@@ -17,7 +17,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use arc_swap::Guard;
-use tandem_catalog::{Catalog, Resealer as _, Resealing, SecretKind};
+use tandem_catalog::{
+    ClusterCatalog, ProjectCatalog, Resealer as _, Resealing, Rotations, SecretKind,
+};
 use tandem_dispatch::PseudonymKey;
 use tandem_model::{
     Attributes, DispatchRule, Pin, PinTag, Role, RuleAttributes, Sealed, SealedPin, SealedUrls,
@@ -123,7 +125,7 @@ impl Vault {
 
     /// Whether the key in use opens any secret of a catalog; `None` if the catalog has none for this node.
     #[must_use]
-    pub fn opens_any(&self, catalog: &Catalog) -> Option<bool> {
+    pub fn opens_any(&self, catalog: &ClusterCatalog) -> Option<bool> {
         let has_voters_key = self.key().is_for_voters();
         catalog
             .secrets()
@@ -137,13 +139,14 @@ impl Vault {
         self.open_octets(kind.into(), sealed).is_ok()
     }
 
-    /// Runs `work` to bring secrets to the key of a catalog. `None` if that key was never rotated, or is missing.
+    /// Runs `work` to bring secrets to the last key of `rotations`. `None` if the key was never rotated, or is missing.
     pub fn resealing<T>(
         &self,
-        catalog: &Catalog,
+        rotations: &Rotations,
+        catalog: &ProjectCatalog,
         work: impl FnOnce(Resealing<'_>) -> T,
     ) -> Option<T> {
-        let lineage = self.ring().lineage(catalog.rotations())?;
+        let lineage = self.ring().lineage(rotations)?;
         Some(work(Resealing::new(catalog, &lineage)))
     }
 
@@ -176,7 +179,7 @@ impl Vault {
 
     /// The tag that a PIN has in a catalog, which may be one rotation ahead of this vault or behind it.
     #[must_use]
-    pub fn pin_tag_in(&self, catalog: &Catalog, pin: &str) -> PinTag {
+    pub fn pin_tag_in(&self, catalog: &ClusterCatalog, pin: &str) -> PinTag {
         let ring = self.ring();
         match ring.lineage(catalog.rotations()) {
             Some(lineage) => lineage.pin_tag(pin),

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_catalog::{Catalog, Rotations};
+use tandem_catalog::{ClusterCatalog, Rotations};
 use tandem_model::{Sealed, VaultKeyId};
 
 use super::key::VaultKey;
@@ -125,7 +125,7 @@ impl KeyRing {
     }
 
     /// Takes the earlier keys from a catalog, and chooses the key that seals.
-    pub(super) fn follow(&mut self, catalog: &Catalog) {
+    pub(super) fn follow(&mut self, catalog: &ClusterCatalog) {
         self.rotations = catalog.rotations().clone();
         if self.rotations.key().is_none() {
             self.in_use = Lineage::new(self.first_key(catalog).clone(), Vec::new());
@@ -149,7 +149,7 @@ impl KeyRing {
 
     /// The key of a catalog from before the first rotation. The configured key may be a later one: the node has missed
     /// the rotation, or has restored an old backup.
-    fn first_key(&self, catalog: &Catalog) -> &VaultKey {
+    fn first_key(&self, catalog: &ClusterCatalog) -> &VaultKey {
         if self.keys.len() == 1 {
             return &self.configured;
         }
@@ -181,7 +181,7 @@ impl KeyRing {
     }
 }
 
-pub(super) fn opens_any(key: &VaultKey, catalog: &Catalog) -> bool {
+pub(super) fn opens_any(key: &VaultKey, catalog: &ClusterCatalog) -> bool {
     let mut secrets = catalog.secrets();
     secrets.any(|(kind, _, sealed)| key.open(kind.into(), sealed).is_some())
 }

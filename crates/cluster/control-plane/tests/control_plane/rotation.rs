@@ -92,10 +92,11 @@ async fn write_from_before_a_rotation_gets_the_new_key() {
     rotate(&plane).await;
     execute(&plane, early).await.expect("recorded");
 
-    let catalog = plane.catalog();
+    let catalog = plane.cluster_catalog();
     let old = Vault::from_key(OLD_KEY);
     assert_eq!(old.opens_any(&catalog), Some(false));
     let stored = catalog
+        .default_project()
         .dispatch_rules()
         .find_map(|rule| rule.spec.pin.clone());
     let stored = stored.expect("a PIN");
@@ -158,14 +159,14 @@ async fn unfinished_rotation_changes_no_account() {
     rotate(&plane).await;
     rotate(&plane).await;
     let old = Vault::from_key(OLD_KEY);
-    assert_eq!(old.opens_any(&plane.catalog()), Some(true));
-    assert!(plane.catalog().rotations().is_resealing());
+    assert_eq!(old.opens_any(&plane.cluster_catalog()), Some(true));
+    assert!(plane.cluster_catalog().rotations().is_resealing());
     assert_eq!(execute(&plane, rollback.clone()).await, Ok(0));
 
     let rest = VaultCommand::Reseal {
         key: plane.vault().key_id(),
         secrets: plane
-            .catalog()
+            .cluster_catalog()
             .secret_ids()
             .skip(RESEALED_TOGETHER)
             .collect(),
@@ -174,8 +175,8 @@ async fn unfinished_rotation_changes_no_account() {
     execute(&plane, Command::Vault(rest))
         .await
         .expect("recorded");
-    assert_eq!(old.opens_any(&plane.catalog()), Some(false));
-    assert!(!plane.catalog().rotations().is_resealing());
+    assert_eq!(old.opens_any(&plane.cluster_catalog()), Some(false));
+    assert!(!plane.cluster_catalog().rotations().is_resealing());
     assert_eq!(execute(&plane, rollback).await, Ok(0));
     assert_eq!(hashes(), before);
     owner.shutdown().await;

@@ -25,7 +25,7 @@ pub(super) async fn run(nodes: Arc<Nodes>, trust: Trust) {
     let plane = nodes.plane();
     loop {
         coarse_sleep(TICK).await;
-        let authorities = Arc::clone(plane.catalog().trust().authorities());
+        let authorities = Arc::clone(plane.cluster_catalog().trust().authorities());
         let newest = authorities.newest();
         let Some(key) = newest.and_then(|newest| trust.authority_key(newest.id)) else {
             continue;
@@ -48,7 +48,7 @@ pub(crate) async fn send_newest_key(
     plane: &ControlPlane,
     node: NodeId,
 ) -> Result<(), MembershipError> {
-    let authorities = Arc::clone(plane.catalog().trust().authorities());
+    let authorities = Arc::clone(plane.cluster_catalog().trust().authorities());
     let Some((trust, newest)) = plane.trust().zip(authorities.newest()) else {
         return Ok(());
     };

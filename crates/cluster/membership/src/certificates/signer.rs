@@ -67,11 +67,11 @@ impl Signer {
     }
 
     pub(super) fn authorities(&self) -> Arc<Authorities> {
-        Arc::clone(self.plane.catalog().trust().authorities())
+        Arc::clone(self.plane.cluster_catalog().trust().authorities())
     }
 
     pub(super) fn pin(&self, node: NodeId) -> Option<Pin> {
-        self.plane.catalog().trust().pin(node)
+        self.plane.cluster_catalog().trust().pin(node)
     }
 
     /// Answers a member that has proved to hold the key `caller`, and offers `next` as its successor.

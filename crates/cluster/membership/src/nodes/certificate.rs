@@ -24,7 +24,7 @@ impl CertificateReport {
     #[must_use]
     pub fn own(plane: &ControlPlane) -> Option<Self> {
         let trust = plane.trust()?;
-        let catalog = plane.catalog();
+        let catalog = plane.cluster_catalog();
         let authorities = catalog.trust().authorities();
         let epoch = trust.epoch();
         // A new node has the authorities before it has the log, and cannot tell the newest one yet.

@@ -56,7 +56,7 @@ pub async fn learn_former_keys(plane: &ControlPlane) {
     let mut answers = answers.buffer_unordered(MAX_OPEN_REQUESTS);
     while let Some(answer) = answers.next().await {
         if let Ok(keys) = answer {
-            holder.open_former_keys(&keys.former, &plane.catalog());
+            holder.open_former_keys(&keys.former, &plane.cluster_catalog());
         }
         if plane.vault().ring().keys().count() > known {
             return;
@@ -70,7 +70,7 @@ pub(crate) async fn check_stored(
     node: NodeId,
 ) -> Result<(), MembershipError> {
     // A node without the first key is not admitted.
-    let Some(key) = plane.catalog().rotations().key() else {
+    let Some(key) = plane.cluster_catalog().rotations().key() else {
         return Ok(());
     };
     let cause = match KeyClient(plane).describe(node).await {

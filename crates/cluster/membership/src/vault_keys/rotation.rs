@@ -67,7 +67,12 @@ pub(super) async fn stage_new_key<'a>(
         return Err(NotStaged::KeyMissing(missing));
     }
     let former = plane.vault().key();
-    let joins_by_token = plane.catalog().joining().enrolments().next().is_some();
+    let joins_by_token = plane
+        .cluster_catalog()
+        .joining()
+        .enrolments()
+        .next()
+        .is_some();
     let key = if joins_by_token || former.is_for_voters() {
         VaultKey::random_for_voters()
     } else {
@@ -180,7 +185,7 @@ pub(super) async fn complete_rotations(plane: ControlPlane) {
     let mut changes = plane.vault().holder().changes();
     loop {
         changes.mark_unchanged();
-        if !plane.catalog().rotations().is_resealing() {
+        if !plane.cluster_catalog().rotations().is_resealing() {
             if changes.changed().await.is_err() {
                 return;
             }
@@ -197,13 +202,13 @@ pub(super) async fn complete_rotations(plane: ControlPlane) {
 
 /// One pass is enough, because no change after the rotation stores a secret of an earlier key.
 async fn reseal(plane: &ControlPlane) -> Result<(), ExecuteError> {
-    let catalog = plane.catalog();
+    let catalog = plane.cluster_catalog();
     let Some(key) = catalog.rotations().key() else {
         return Ok(());
     };
     let mut ids = catalog.secret_ids().peekable();
     // Ends early if another rotation has begun, which needs its own pass.
-    while plane.catalog().rotations().key() == Some(key) {
+    while plane.cluster_catalog().rotations().key() == Some(key) {
         let secrets = ids.by_ref().take(RESEALED_TOGETHER).collect();
         let is_last = ids.peek().is_none();
         let command = Command::Vault(VaultCommand::Reseal {

@@ -81,7 +81,7 @@ impl Records {
         };
         // In a cluster, the voters notice a lost database by its origin.
         let has_lost_database = plane.cluster().is_none()
-            && !plane.catalog().projects().is_empty()
+            && !plane.cluster_catalog().projects().is_empty()
             && LocalFile::in_dir(&config.dir).size() == 0;
         if has_lost_database {
             GapFiles::in_dir(&config.dir).note(GapCause::Restored, EPOCH);

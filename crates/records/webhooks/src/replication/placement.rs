@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_model::{Region, Residency};
 use tandem_replicas::{Candidate, Candidates};
 
@@ -51,8 +51,8 @@ impl Distance {
 ///
 /// Events name rooms and numbers, and some precede the call that restricts their room. So a restriction that any call
 /// of this region could have applies to all events.
-pub(super) fn residency_of_events(catalog: &Catalog, region: Option<&Region>) -> Residency {
-    let restrictions = |own: &Catalog| {
+pub(super) fn residency_of_events(catalog: &ClusterCatalog, region: Option<&Region>) -> Residency {
+    let restrictions = |own: &ProjectCatalog| {
         let routes = own.country_routes().map(|route| route.spec.residency());
         let trunks = own.inbound_trunks().map(|trunk| trunk.residency());
         let rules = own.dispatch_rules().map(|rule| rule.residency());

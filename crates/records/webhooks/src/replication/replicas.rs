@@ -69,7 +69,7 @@ impl Replicas {
     /// The node that should have this node's events at a distance.
     pub(super) fn choose(&self, distance: Distance) -> Option<Candidate> {
         let region = self.nodes.here().region;
-        let catalog = self.nodes.plane().catalog();
+        let catalog = self.nodes.plane().cluster_catalog();
         let candidates = Candidates::of(&self.nodes);
         let mut cached = lock(&self.residency);
         cached.take_if(|(revision, _)| *revision != catalog.revision());

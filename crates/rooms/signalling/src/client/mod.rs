@@ -203,7 +203,7 @@ impl Signal {
         let parsed = JoinClaims::parse(claims.clone())?;
         let joiner = parsed.joiner(claims)?;
         if is_revoked(
-            &self.plane.catalog(),
+            &self.plane.cluster_catalog(),
             &joiner.room,
             &joiner.identity,
             &joiner.claims,

@@ -173,13 +173,10 @@ impl LiveCall {
         self.info.route_answer.clear();
         // PINs are compared by their tags, which depend on the vault key. Tag and matcher must be of one revision,
         // because a rotation of that key changes all tags.
-        let routing = cx
-            .services
-            .plane
-            .cluster_routing()
-            .of_project(self.id.project());
+        let cluster = cx.services.plane.cluster_routing();
+        let routing = cluster.of_project(self.id.project());
         let pin = pin.map_or(PinInput::Skipped, |pin| {
-            PinInput::Entered(cx.services.plane.vault().pin_tag_in(routing.catalog(), pin))
+            PinInput::Entered(cx.services.plane.vault().pin_tag_in(cluster.catalog(), pin))
         });
         let Side::Inbound(inbound) = &self.side else {
             return PinCheck::Failed(ReasonCode::Internal);

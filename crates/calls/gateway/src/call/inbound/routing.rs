@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call::{Input, PinCheck, RouteOutcome};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_model::{CallId, DispatchRule, HttpMethod, Pin, ReasonCode, RoutingPolicy, StepKind};
 
 use self::ask::ask;
@@ -173,7 +173,7 @@ pub(in crate::call) fn handle_response(
 fn follow(
     response: RouteResponse,
     rule: &mut Arc<DispatchRule>,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Result<(Answer, Bytes), Failure> {
     let reply = response.0?;
     if !reply.status.is_success() {

@@ -9,7 +9,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::parties::escaped;
 use tandem_dispatch::{BuiltInRule, emergency};
 use tandem_model::{
@@ -29,7 +29,7 @@ const MAX_NAME: usize = 64;
 pub(super) struct Callees<'a> {
     pub(super) node: LocalNode<'a>,
     pub(super) call: CallProfile<'a>,
-    pub(super) catalog: Arc<Catalog>,
+    pub(super) catalog: Arc<ProjectCatalog>,
     /// The identity of the call's participant.
     identity: Box<str>,
     /// The codec of the call; `None` while its offer has no answer.

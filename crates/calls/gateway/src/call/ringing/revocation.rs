@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_catalog::Catalog;
+use tandem_catalog::ClusterCatalog;
 use tandem_dispatch::BuiltInRule;
 use tandem_model::{AccountId, ProjectState, ReasonCode, Revision};
 
@@ -49,7 +49,7 @@ impl Revocations {
 /// `Some` if the call's API key ends its calls, or if
 /// the peer's account, or the account whose quota the call uses, is disabled or deleted. The latter covers a
 /// call that a phone has transferred and left. An emergency call goes on.
-fn reason_to_end(call: CallProfile<'_>, catalog: &Catalog) -> Option<ReasonCode> {
+fn reason_to_end(call: CallProfile<'_>, catalog: &ClusterCatalog) -> Option<ReasonCode> {
     let quota_owner = match call.side {
         Side::Inbound(_) if call.built_in_rule() == Some(BuiltInRule::Emergency) => return None,
         Side::Outbound(outbound) if outbound.request().is_emergency => return None,
@@ -86,7 +86,7 @@ pub(crate) fn end_revoked(cx: &mut CallContext<'_>) {
     {
         return;
     }
-    let catalog = cx.services.plane.catalog();
+    let catalog = cx.services.plane.cluster_catalog();
     let revoked: Vec<_> = cx
         .calls
         .iter()

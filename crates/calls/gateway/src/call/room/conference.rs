@@ -70,7 +70,7 @@ fn room_name(
     let key = of_rule
         .filter(|_| key.is_empty())
         .map_or(key, |options| &options.api_key);
-    let catalog = cx.services.plane.catalog_of(call.id.project());
+    let catalog = cx.services.plane.cluster_catalog();
     let is_limited = cx.config.own_calls_keys.contains(key)
         || catalog
             .api_keys()

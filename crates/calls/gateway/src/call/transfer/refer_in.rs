@@ -7,7 +7,7 @@
 //! referrer's call ends.
 
 use tandem_call::{Referral, TransferredParty};
-use tandem_catalog::Catalog;
+use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{BranchRole, CallOrigin, PhoneNumber, ReasonCode, TrunkId, attribute};
 use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
@@ -94,7 +94,7 @@ pub(super) fn referred_request(
 fn check_carrier(
     trunk: Option<&TrunkId>,
     refer: &ReferRequest,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Result<(), Refused> {
     if trunk.is_some_and(|id| catalog.is_lent(id)) && !refer.to.headers.is_empty() {
         return Err(Refused::new(403, ReasonCode::CarrierRestricted));
@@ -107,7 +107,7 @@ fn request_over_trunk(
     call: CallProfile<'_>,
     refer_request: &ReferRequest,
     trunk: &TrunkId,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
     own: &RefusedNetworks,
     node: LocalNode<'_>,
 ) -> Result<OutboundRequest, Refused> {
@@ -155,7 +155,7 @@ fn request_over_trunk(
 fn as_branch(
     mut request: OutboundRequest,
     refer: &ReferRequest,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> OutboundRequest {
     request.role = Some(BranchRole::Lead);
     let dial = &mut request.dial;
@@ -176,7 +176,7 @@ fn as_branch(
 }
 
 /// Whether the call's trunk, or another one of its route set, sets this header field.
-fn is_field_of_a_trunk(name: &str, dial: &Dial, catalog: &Catalog) -> bool {
+fn is_field_of_a_trunk(name: &str, dial: &Dial, catalog: &ProjectCatalog) -> bool {
     let untried = dial.route.iter().flat_map(|route| &route.untried);
     let others = untried.filter_map(|id| Some(&catalog.outbound_trunk(id)?.spec));
     let mut fields = others
@@ -335,7 +335,7 @@ fn dial(
     mut named: NamedTrunk,
     here: Option<Box<str>>,
     policy: &RedirectPolicy,
-    catalog: &Catalog,
+    catalog: &ProjectCatalog,
 ) -> Option<Dial> {
     let uri = Uri::parse(&refer_request.to.uri).ok()?;
     let host = String::from_utf8_lossy(uri.host());

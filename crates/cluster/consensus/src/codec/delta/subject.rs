@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::{Catalog, Event, ObjectId, ProjectEvent};
+use tandem_catalog::{ClusterCatalog, Event, ObjectId, ProjectEvent};
 use tandem_model::ProjectId;
 
 use crate::codec::fields::{Parsed, account_id, invalid, required, rule_id, trunk_id};
@@ -69,20 +69,20 @@ impl Subject {
         }
     }
 
-    /// The event that would store the subject as it is in the root catalog. `project` is the actor's.
-    pub(crate) fn state_in(&self, cluster: &Catalog, project: ProjectId) -> Option<Event> {
+    /// The event that would store the subject as it is in the catalog. `project` is the actor's.
+    pub(crate) fn state_in(&self, cluster: &ClusterCatalog, project: ProjectId) -> Option<Event> {
         Some(match self {
-            Self::Object(id) => Event::updated(cluster.of_project(project).object(id)?),
+            Self::Object(id) => Event::updated(cluster.of_project(project)?.object(id)?),
             Self::Project(id) => {
                 Event::Project(ProjectEvent::Set(Arc::clone(cluster.projects().get(*id)?)))
             }
             Self::PolicyTests => {
-                Event::PolicyTestsSet(Arc::clone(cluster.of_project(project).policy_tests()))
+                Event::PolicyTestsSet(Arc::clone(cluster.view_or_closed(project).policy_tests()))
             }
         })
     }
 
-    /// The key in [`Catalog::delta_chains`].
+    /// The key in [`ClusterCatalog::delta_chains`].
     pub(crate) fn chain_key(&self, project: ProjectId) -> u32 {
         let mut hasher = crc32fast::Hasher::new();
         hasher.update(&project.to_bytes());

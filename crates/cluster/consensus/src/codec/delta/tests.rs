@@ -3,7 +3,7 @@ use std::sync::Arc;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom as _;
 use rand::{Rng as _, SeedableRng as _};
-use tandem_catalog::{Catalog, Envelope, Event, ProjectEvent};
+use tandem_catalog::{ClusterCatalog, Envelope, Event, ProjectEvent};
 use tandem_model::{
     AllowedAddress, ApiKeyId, Expectation, InboundTrunk, InboundTrunkSpec, PhoneNumber, PinInput,
     PinTag, PolicyTest, Project, ProjectId, ProjectSpec, Sealed, Stamps, TrunkId,
@@ -89,15 +89,15 @@ fn envelope(events: impl Into<Vec<Event>>) -> Envelope {
     }
 }
 
-fn catalog_with(event: Event) -> Catalog {
-    let mut catalog = Catalog::default();
+fn catalog_with(event: Event) -> ClusterCatalog {
+    let mut catalog = ClusterCatalog::default();
     catalog.apply(&envelope([event]));
     catalog
 }
 
 /// Encodes an envelope as the leader does, and applies it as a follower does.
 #[track_caller]
-fn store(catalog: &mut Catalog, envelope: &Envelope) -> Record {
+fn store(catalog: &mut ClusterCatalog, envelope: &Envelope) -> Record {
     let whole = encode(envelope);
     let bytes = StoredEnvelope::with_deltas(field_type, envelope, &whole, catalog)
         .map_or(whole, |stored| stored.encode());
@@ -336,7 +336,7 @@ fn long_chain_ends_with_the_whole_object() {
         ..InboundTrunkSpec::default()
     });
     let change = envelope([event]);
-    let mut catalog = Catalog::default();
+    let mut catalog = ClusterCatalog::default();
     let whole = (0..MAX_CHAIN_LENGTH + 5)
         .filter(|_| !store(&mut catalog, &change).partial().events.is_empty());
     assert_eq!(Vec::from_iter(whole), [0, MAX_CHAIN_LENGTH + 1]);

@@ -89,7 +89,7 @@ impl Admission {
 
     /// Puts a join secret into the list of tokens, unless it is there with these settings.
     pub(super) async fn list_secret(&self, spec: &SecretSpec) -> Result<(), JoinError> {
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let entry = catalog.joining().token(&spec.id);
         if entry.is_some_and(|entry| spec.is_listed_as(entry)) {
             return Ok(());
@@ -101,7 +101,7 @@ impl Admission {
 
     /// Checks a token against this node's catalog, and returns its role. This changes nothing and waits for nothing.
     pub(super) fn check(&self, application: &Application) -> Result<JoinRole, JoinError> {
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let joining = catalog.joining();
         let token = joining.authenticate(application)?;
         if is_superseded(token, self.authority()) {
@@ -142,7 +142,7 @@ impl Admission {
         let token = application.token.clone();
         self.record(JoinCommand::Enrol(Box::new(application)))
             .await?;
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let enrolment = catalog.joining().enrolment_with(secret);
         let Enrolment { node, role, .. } = **enrolment.ok_or(JoinRefusal::Removed)?;
         let _request = self.requests.open(node);
@@ -163,7 +163,7 @@ impl Admission {
     /// # Errors
     /// [`JoinError::Refused`] if the node was removed for good.
     pub fn identify(&self, node: NodeId, secret: SecretHash) -> Result<Arc<Enrolment>, JoinError> {
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let enrolment = catalog.joining().enrolment(node);
         let enrolment = enrolment.filter(|enrolment| enrolment.secret == secret);
         let enrolment = enrolment.ok_or(JoinRefusal::Removed)?;
@@ -193,7 +193,7 @@ impl Admission {
         let region = Region::try_new(&member.region)
             .map_err(|error| JoinError::Refused(format!("region: {error}")))?;
         self.plane
-            .catalog()
+            .cluster_catalog()
             .joining()
             .check_region(enrolment, &region)?;
         let known = self.plane.status().members.remove(&node);
@@ -258,7 +258,7 @@ impl Admission {
             let to = JoinStage::Absent;
             self.record(JoinCommand::Advance { node, from, to }).await?;
         }
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let marked = catalog.joining().enrolment(node);
         let is_marked = marked.is_some_and(|marked| marked.stage == JoinStage::Absent);
         let member = self.plane.status().members.remove(&node);
@@ -290,7 +290,7 @@ impl Admission {
     async fn vacate(&self, address: &str, successor: &Enrolment) -> Result<(), JoinError> {
         // The voters' secret is for machines that replace themselves without an operator, such as pods that lose their volumes.
         let replaces_voters = successor.is_by_secret() && successor.role == JoinRole::Voter;
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let members = self.plane.status().members.into_iter();
         for (node, former) in members.filter(|(_, one)| one.member.address == address) {
             let enrolment = catalog.joining().enrolment(node);
@@ -316,7 +316,7 @@ impl Admission {
 
     /// A node that is no member yet is in no list, so an operator cannot remove it. The revocation of its token must stop it.
     fn is_admission_revoked(&self, enrolment: &Enrolment) -> bool {
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let token = enrolment
             .token
             .as_ref()

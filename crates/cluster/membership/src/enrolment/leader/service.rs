@@ -198,7 +198,7 @@ impl Reception {
     /// The token that has admitted a gateway which was removed for its absence. The gateway need not show it again. A join
     /// secret must be proved again, because it may have been changed since.
     fn former_token(&self, node_secret: SecretHash) -> Option<(JoinTokenId, SecretHash)> {
-        let catalog = self.plane.catalog();
+        let catalog = self.plane.cluster_catalog();
         let enrolment = catalog
             .joining()
             .enrolment_with(node_secret)

@@ -83,7 +83,7 @@ impl Sweeper {
 
     async fn round(&mut self, elapsed: Duration) {
         // In this order, because a node is a member before the catalog says so.
-        let catalog = self.plane().catalog();
+        let catalog = self.plane().cluster_catalog();
         let status = self.plane().status();
         let joining = catalog.joining();
         let away = self.away(joining);
