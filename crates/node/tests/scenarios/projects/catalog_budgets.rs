@@ -36,7 +36,7 @@ fn assert_exceeds(answer: &(u16, Value), status: u16, limit: &str) {
 }
 
 #[test]
-fn objects_of_a_project_have_a_size() {
+fn project_is_limited_in_the_size_of_its_objects() {
     let (_data, node) = start();
     let bob = customer_with(&node, &json!({"object_megabytes": 1}));
     let (_, trunk) = list_number(&bob, &large_trunk(BOBS_NUMBER, 600));
