@@ -13,8 +13,6 @@ pub const TRUNK_ID_UNSET: &str = "trunk id must be set";
 pub const TRUNK_ID_REQUIRED: &str = "trunk ID is required";
 /// An update with neither `replace` nor `update`.
 pub const MISSING_ACTION: &str = "missing or unsupported update action";
-/// An update whose `update` is absent.
-pub const MISSING_TRUNK_UPDATE: &str = "missing trunk update";
 /// A replace whose trunk has another id.
 pub const TRUNK_ID_DIFFERS: &str =
     "trunk id in the info must be empty or match the id in the update";
@@ -26,10 +24,6 @@ pub const RULE_ID_SET: &str = "rule id must not be set";
 pub const RULE_ID_UNSET: &str = "rule id must be set";
 /// A delete without id.
 pub const RULE_ID_REQUIRED: &str = "dispatch rule ID is required";
-/// A replace without its rule.
-pub const MISSING_DISPATCH_RULE: &str = "missing dispatch rule";
-/// An update whose `update` is absent.
-pub const MISSING_RULE_UPDATE: &str = "missing dispatch rule update";
 /// A replace whose rule has another id.
 pub const RULE_ID_DIFFERS: &str = "rule id in the info must be empty or match the id in the update";
 /// A rule that is neither direct, individual nor callee.
