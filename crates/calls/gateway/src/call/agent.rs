@@ -10,10 +10,10 @@ use tandem_telemetry::instruments::AgentSeries;
 use super::details::since_answer;
 use super::node::LocalNode;
 use super::options::CallProfile;
+use super::part::{Part, PartContext};
 use super::silence_check;
 use crate::callbacks::PendingCallback;
 use crate::services::Services;
-use crate::slot::Slot;
 
 /// A caller who hangs up sooner has not waited for an agent, unless it is known that none was coming.
 const MIN_WAIT: Duration = Duration::from_secs(5);
@@ -109,29 +109,6 @@ impl AgentMonitor {
         }
     }
 
-    pub(super) fn poll_timeout(&self) -> Option<Instant> {
-        self.conversation
-            .as_ref()
-            .filter(|measured| measured.check.is_none())?
-            .meter
-            .poll_timeout()
-    }
-
-    /// Asks whether an agent that seems silent is placing a transfer. [`Self::handle_check`] takes the answer.
-    pub(super) fn handle_timeout(
-        &mut self,
-        call: &CallId,
-        slot: Slot,
-        node: LocalNode<'_>,
-        now: Instant,
-    ) {
-        if self.poll_timeout().is_some_and(|at| at <= now)
-            && let Some(measured) = &mut self.conversation
-        {
-            measured.check = Some(silence_check::begin(call, slot, node));
-        }
-    }
-
     /// Reports an agent that has fallen silent. Returns whether it has.
     pub(super) fn handle_check(
         &mut self,
@@ -199,5 +176,25 @@ impl AgentMonitor {
         } else {
             reason
         }
+    }
+}
+
+impl Part for AgentMonitor {
+    fn poll_timeout(&self) -> Option<Instant> {
+        self.conversation
+            .as_ref()
+            .filter(|measured| measured.check.is_none())?
+            .meter
+            .poll_timeout()
+    }
+
+    /// Asks whether an agent that seems silent is placing a transfer. [`Self::handle_check`] takes the answer.
+    fn handle_timeout(&mut self, call: &mut PartContext<'_>) -> Option<Input> {
+        if self.poll_timeout().is_some_and(|at| at <= call.now)
+            && let Some(measured) = &mut self.conversation
+        {
+            measured.check = Some(silence_check::begin(call.id, call.slot, call.node));
+        }
+        None
     }
 }

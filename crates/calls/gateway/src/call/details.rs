@@ -9,9 +9,11 @@ use tandem_model::{AnchoredClock, CallId, Timestamp};
 use tandem_rtp_io::{LegReport, Media};
 
 use super::media::CallMedia;
+use super::part::Part;
 use super::room::RoomParticipant;
 use crate::record::quality::{QualityMeter, sent_quality};
 use crate::record::{self, attributes};
+use crate::saved_call::SavedCall;
 use crate::services::Services;
 
 /// Remembers what a call's record has already, so that repeated events take no lock.
@@ -41,21 +43,25 @@ enum FirstWord {
     Settled,
 }
 
-impl DetailsWriter {
+impl Default for DetailsWriter {
     /// For a call that begins here. Its clock starts from the wall clock.
-    pub(super) fn new() -> Self {
+    fn default() -> Self {
         Self::starting_at(tandem_telemetry::now())
     }
+}
 
-    /// For a call that another process has answered. Only its record is saved.
-    pub(super) fn restore(record: &CallRecord) -> Self {
-        Self {
+impl Part for DetailsWriter {
+    /// Nothing is saved but the record, in which the call's clock goes on.
+    fn restore(&mut self, saved: &SavedCall, _began: Instant) {
+        *self = Self {
             is_resumed: true,
             first_word: FirstWord::Settled,
-            ..Self::starting_at(record.time_at(tandem_telemetry::now()))
-        }
+            ..Self::starting_at(saved.record.time_at(tandem_telemetry::now()))
+        };
     }
+}
 
+impl DetailsWriter {
     fn starting_at(time: Timestamp) -> Self {
         Self {
             has_rung: false,

@@ -25,6 +25,7 @@ use super::failover::{fence, save};
 use super::inbound::routing;
 use super::media::trace;
 use super::outbound::{early_media, responses};
+use super::part::Part;
 use super::room::conference;
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
@@ -55,7 +56,7 @@ impl LiveCall {
         } else {
             tracing::debug!(call = %self.id, ?input, "a call gets an input");
         }
-        self.agent.follow(&input, now);
+        self.parts.agent.follow(&input, now);
         self.state_machine.handle_input(input, now);
     }
 
@@ -161,9 +162,9 @@ impl LiveCall {
         if self.closing.is_some() {
             return;
         }
-        let mut agent = std::mem::take(&mut self.agent);
+        let mut agent = std::mem::take(&mut self.parts.agent);
         let needs_saving = agent.handle_speech(event, self.profile(), cx.node(), cx.now);
-        self.agent = agent;
+        self.parts.agent = agent;
         if needs_saving {
             self.save_soon(cx.failover, cx.services, cx.now);
         }
@@ -176,6 +177,7 @@ impl LiveCall {
     /// Takes the result of the check whether an agent that seems silent is placing a transfer.
     pub(crate) fn handle_silence_check(&mut self, is_transferring: bool, cx: &mut CallContext<'_>) {
         if self
+            .parts
             .agent
             .handle_check(is_transferring, &self.id, cx.services, cx.now)
             && self
@@ -189,12 +191,12 @@ impl LiveCall {
     }
 
     fn set_timer(&mut self, cx: &mut CallContext<'_>) {
-        let is_transferring = self.transfer.poll_timeout().is_some();
+        let is_transferring = self.parts.transfer.poll_timeout().is_some();
         if self.hold.reported().is_some()
             || is_transferring
             || self.info.sensitive_inputs.is_active()
         {
-            self.agent.excuse();
+            self.parts.agent.excuse();
         }
         // A released call only waits for the last report of its media leg, and needs no timer.
         let next = self.poll_timeout().filter(|_| self.closing.is_none());
@@ -213,7 +215,9 @@ impl LiveCall {
             Output::Ring => {
                 if let Side::Inbound(inbound) = &mut self.side {
                     inbound.ring(self.peer.flow(), cx.endpoint, cx.now);
-                    self.details.note_ringing(&self.id, cx.services, |_| {});
+                    self.parts
+                        .details
+                        .note_ringing(&self.id, cx.services, |_| {});
                     self.report_status(StatusEvent::Ringing, cx.services);
                 }
             }
@@ -278,7 +282,9 @@ impl LiveCall {
                     if self.profile().dtmf_method() != DtmfMethod::Info {
                         return outbound.send_dtmf(&self.media, cx.services);
                     }
-                    self.info_keys.queue(&outbound.request().dial.dtmf, cx.now);
+                    self.parts
+                        .info_keys
+                        .queue(&outbound.request().dial.dtmf, cx.now);
                 }
             }
             Output::Release(reason) => self.release(reason, cx),
@@ -288,7 +294,9 @@ impl LiveCall {
 
     fn set_status(&mut self, status: CallStatus, cx: &mut CallContext<'_>) {
         if status == CallStatus::Active {
-            self.announcement.call_activated(cx.now);
+            for part in self.parts.iter_mut() {
+                part.handle_active(cx.now);
+            }
             // First, so that no greeting is released for a peer that has answered on hold.
             self.follow_hold(cx);
         }
@@ -303,7 +311,7 @@ impl LiveCall {
         // Not at the answer: the tones of a PIN must not be recorded.
         if status == CallStatus::Active {
             // A take-over has lost the beginning of the greeting, so any result would be a guess.
-            if self.details.is_resumed() && machine::is_pending(self.profile(), cx.services) {
+            if self.parts.details.is_resumed() && machine::is_pending(self.profile(), cx.services) {
                 machine::report(self, AnsweredBy::Unknown, cx.services);
             }
             recording::begin(self.profile(), cx.node(), cx.siprec);
@@ -317,7 +325,7 @@ impl LiveCall {
     pub(super) fn send_keys(&mut self, keys: &str, cx: &CallContext<'_>) {
         // Before the answer, there is no dialog for an INFO.
         if self.is_answered() && self.profile().dtmf_method() == DtmfMethod::Info {
-            self.info_keys.queue(keys, cx.now);
+            self.parts.info_keys.queue(keys, cx.now);
         } else {
             self.media.play_keys(keys, cx.services);
         }
@@ -341,7 +349,7 @@ impl LiveCall {
     /// Starts or stops the music, and shows a change of the hold state in the room, in the record and by webhook.
     pub(super) fn follow_hold(&mut self, cx: &CallContext<'_>) {
         if let Some(leg) = self.media.leg()
-            && let Some(playing) = self.hold.poll_music(self.hold_music.is_playing())
+            && let Some(playing) = self.hold.poll_music(self.parts.hold_music.is_playing())
         {
             let policy = self.profile().wait_policy();
             let music = self.hold.music(
@@ -374,17 +382,17 @@ impl LiveCall {
         self.profile()
             .report_dialog(DialogState::Confirmed, services);
         instruments::call_answered(now.elapsed() + (now - self.began));
-        let answered = self.details.now();
+        let answered = self.parts.details.now();
         let flow = self.profile().flow;
-        let root = services.plane.catalog_of(ProjectId::DEFAULT);
+        let operator = services.plane.catalog_of(ProjectId::DEFAULT);
         services.plane.calls().update(&self.id, |record| {
             record.state = CallState::Active;
             record.times.answered = Some(answered);
-            record.details.peer_kind = Some(record::peer_kind(record, flow, &root));
+            record.details.peer_kind = Some(record::peer_kind(record, flow, &operator));
             record.final_status = Some(200);
         });
         self.report_status(StatusEvent::Answered, services);
-        self.details.await_first_word(&self.media, services);
+        self.parts.details.await_first_word(&self.media, services);
         beep::listen(self.profile(), &self.media, services);
         machine::listen(self.profile(), &self.media, services);
     }
@@ -398,12 +406,13 @@ impl LiveCall {
     /// Each step that reads the call's own state runs in [`Self::clean_up`], because that state may be broken. The others
     /// change the tables of all calls.
     fn release_parts(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
-        self.details.note_end();
+        self.parts.details.note_end();
         let refined = self.clean_up(cx, |call, cx| {
             let reason = call
+                .parts
                 .agent
                 .end_reason(reason, call.profile(), cx.services, cx.now);
-            call.agent.finish(&call.id, cx.services, cx.now);
+            call.parts.agent.finish(&call.id, cx.services, cx.now);
             reason
         });
         let reason = refined.unwrap_or(reason);
@@ -425,7 +434,7 @@ impl LiveCall {
         cx.calls.set_deadline(self.slot, &mut self.deadline, None);
         cx.calls.release(self.slot, &self.id);
         cx.services.usage.end(&self.id);
-        self.clean_up(cx, |call, cx| call.transfer.end(cx.services));
+        self.clean_up(cx, |call, cx| call.parts.transfer.end(cx.services));
         let referrer = self.clean_up(cx, |call, cx| match &mut call.side {
             Side::Inbound(inbound) => {
                 if let Some(invite) = inbound.invite.take() {
@@ -440,7 +449,9 @@ impl LiveCall {
             }
         });
         self.clean_up(cx, |call, cx| {
-            call.details.keep_attributes(&call.participant, cx.services);
+            call.parts
+                .details
+                .keep_attributes(&call.participant, cx.services);
         });
         self.clean_up(cx, |call, cx| {
             call.participant
@@ -493,7 +504,7 @@ impl LiveCall {
         cx: &mut CallContext<'_>,
     ) {
         let id = self.id.clone();
-        let now = self.details.note_end();
+        let now = self.parts.details.note_end();
         let calls = cx.services.plane.calls();
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
         // A call that was taken over goes on at the other node, so its end is not reported here.
@@ -520,7 +531,7 @@ impl LiveCall {
         report: Option<LegReport>,
         services: &Services,
     ) {
-        self.details.finish(entry, report.as_ref());
+        self.parts.details.finish(entry, report.as_ref());
         count_attempt(entry);
         count_application(entry, self.profile().application_name().as_deref());
         if let Some(policy) = self.profile().voice_policy() {

@@ -7,6 +7,11 @@
 
 use std::time::{Duration, Instant};
 
+use tandem_call::Input;
+use tandem_rtp_io::Media;
+
+use super::part::{Part, PartContext};
+
 /// The time for which the last words of the other party may still be on their way.
 const DRAIN_TIME: Duration = Duration::from_millis(300);
 /// The time for which the other party must be silent after that.
@@ -47,30 +52,31 @@ impl HoldMusic {
         }
     }
 
-    /// Returns `true` when the media leg must begin to look for sound.
-    pub(super) fn handle_timeout(&mut self, now: Instant) -> bool {
-        match *self {
-            Self::Draining { until } if until <= now => {
-                *self = Self::Listening {
-                    until: now + SILENCE_TIME,
-                };
-                return true;
-            }
-            Self::Listening { until } if until <= now => *self = Self::Playing,
-            Self::NotHeld | Self::Draining { .. } | Self::Listening { .. } => {}
-            Self::Passing | Self::Playing => {}
-        }
-        false
+    pub(super) fn is_playing(self) -> bool {
+        self == Self::Playing
     }
+}
 
-    pub(super) fn poll_timeout(self) -> Option<Instant> {
-        match self {
+impl Part for HoldMusic {
+    fn poll_timeout(&self) -> Option<Instant> {
+        match *self {
             Self::Draining { until } | Self::Listening { until } => Some(until),
             Self::NotHeld | Self::Passing | Self::Playing => None,
         }
     }
 
-    pub(super) fn is_playing(self) -> bool {
-        self == Self::Playing
+    fn handle_timeout(&mut self, call: &mut PartContext<'_>) -> Option<Input> {
+        match *self {
+            Self::Draining { until } if until <= call.now => {
+                *self = Self::Listening {
+                    until: call.now + SILENCE_TIME,
+                };
+                call.media.with_leg(call.node.services, Media::await_speech);
+            }
+            Self::Listening { until } if until <= call.now => *self = Self::Playing,
+            Self::NotHeld | Self::Draining { .. } | Self::Listening { .. } => {}
+            Self::Passing | Self::Playing => {}
+        }
+        None
     }
 }

@@ -26,11 +26,13 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
         MediaEvent::Closed(report) => call.finish(Some(report), cx),
         MediaEvent::Report(report) => {
             let calls = cx.services.plane.calls();
-            calls.update(&call.id, |record| call.details.note_report(record, &report));
+            calls.update(&call.id, |record| {
+                call.parts.details.note_report(record, &report)
+            });
         }
         MediaEvent::SpeechSent => {
-            call.hold_music.handle_sound();
-            call.details.handle_speech(&call.id, cx.services);
+            call.parts.hold_music.handle_sound();
+            call.parts.details.handle_speech(&call.id, cx.services);
         }
         // Before the ACK, the ACK timeout ends the call.
         MediaEvent::Silent(_) if cx.calls.awaits_first_ack(&call.side) => {}
@@ -80,7 +82,7 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             call.drive(cx);
         }
         MediaEvent::Beep => {
-            call.agent.excuse();
+            call.parts.agent.excuse();
             beep::report(&call.id, &mut call.participant, cx.services);
         }
         MediaEvent::AnsweredBy(result) => {
@@ -126,7 +128,7 @@ fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallC
     if !call.dtmf.register_press(source, key, cx.now) {
         return;
     }
-    call.agent.excuse();
+    call.parts.agent.excuse();
     if call.info.sensitive_inputs.is_active()
         || call.dtmf.is_left_from_sensitive_input(source, cx.now)
     {

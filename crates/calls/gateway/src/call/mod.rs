@@ -3,8 +3,8 @@
 //! An event finds its call once, by [`CallContext::with_call`]. The call passes it to its state machine, and `drive.rs`
 //! carries out the outputs.
 //!
-//! Each *part* of a call is a type with private fields: [`CallPeer`], [`CallMedia`], [`SessionRefresh`],
-//! [`OutgoingTransfer`] and others. A part does not see the call. It is given what it uses, and returns what the call must
+//! Each *part* of a call is a type with private fields: [`CallPeer`], [`CallMedia`], those in the table of
+//! [`Parts`], and others. A part does not see the call. It is given what it uses, and returns what the call must
 //! do next: an input for the state machine, or a request to send. Narrow views serve as such arguments:
 //!
 //! | Whole | View |
@@ -26,6 +26,7 @@ pub(crate) mod failover;
 mod hold;
 mod hold_music;
 pub(crate) mod inbound;
+mod lifecycle;
 mod machine;
 mod media;
 mod media_events;
@@ -35,7 +36,7 @@ mod options;
 mod origin;
 pub(crate) mod outbound;
 mod panics;
-mod parts;
+mod part;
 mod peer;
 mod recording;
 pub(crate) mod ringing;
@@ -68,24 +69,20 @@ use tandem_tasks::{contain_panic, escalate_panic};
 use tandem_telemetry::instruments::{TrunkCall, TrunkSeries};
 use tracing::Span;
 
-use self::agent::AgentMonitor;
-use self::details::DetailsWriter;
 use self::failover::{CallFailover, Failover};
 use self::hold::CallHold;
-use self::hold_music::HoldMusic;
 use self::inbound::provisional::EarlyAnswer;
 use self::inbound::routing::CallRouting;
 use self::media::CallMedia;
 use self::media::dtmf::DtmfFilter;
-use self::media::info_keys::InfoKeys;
 use self::node::LocalNode;
 use self::options::CallProfile;
 use self::outbound::Outbound;
+use self::part::parts;
 use self::peer::CallPeer;
 use self::ringing::Ringing;
 use self::ringing::revocation::Revocations;
 use self::room::RoomParticipant;
-use self::room::announcement::Announcement;
 use self::room::rpc::EndRequest;
 use self::script::CallScript;
 use self::session_timer::SessionRefresh;
@@ -93,7 +90,6 @@ use self::spans::CallSpans;
 use self::table::CallTable;
 use self::transfer::pending::PendingTransfers;
 use self::transfer::refer_in::IncomingTransfer;
-use self::transfer::refer_out::OutgoingTransfer;
 use self::wait::fallback_call::FallbackCalls;
 use crate::auth::{Authenticator, StaleCredentials};
 use crate::call_info::CallInfo;
@@ -110,7 +106,7 @@ use crate::siprec::RecordingSessions;
 use crate::slot::Slot;
 use crate::status_callbacks::StatusCallbacks;
 
-/// One call of this gateway. `parts.rs` creates, saves, restores and wakes its parts.
+/// One call of this gateway. `lifecycle.rs` creates, saves, restores and wakes it.
 pub(crate) struct LiveCall {
     id: CallId,
     slot: Slot,
@@ -123,21 +119,14 @@ pub(crate) struct LiveCall {
     media: CallMedia,
     /// DTMF from the peer.
     dtmf: DtmfFilter,
-    info_keys: InfoKeys,
-    session: SessionRefresh,
     participant: RoomParticipant,
-    agent: AgentMonitor,
+    parts: Parts,
     hold: CallHold,
-    hold_music: HoldMusic,
-    announcement: Announcement,
     end_request: EndRequest,
     script: CallScript,
-    /// The last transfer of the peer, requested by an API client.
-    transfer: OutgoingTransfer,
     /// The last call that the peer requested by REFER.
     referral: IncomingTransfer,
     failover: CallFailover,
-    details: DetailsWriter,
     status_callbacks: StatusCallbacks,
     began: Instant,
     /// Its entry in the timers of the [`CallTable`].
@@ -153,6 +142,20 @@ pub(crate) struct LiveCall {
     /// Its part in the metrics of its trunk; `None` without a trunk.
     trunk_call: Option<TrunkCall>,
     spans: CallSpans,
+}
+
+parts! {
+    /// The parts that implement [`Part`](part::Part). They are woken in this order.
+    struct Parts {
+        hold_music: hold_music::HoldMusic,
+        announcement: room::announcement::Announcement,
+        agent: agent::AgentMonitor,
+        /// The last transfer of the peer, requested by an API client.
+        transfer: transfer::refer_out::OutgoingTransfer,
+        session: SessionRefresh,
+        info_keys: media::info_keys::InfoKeys,
+        details: details::DetailsWriter,
+    }
 }
 
 /// The parts in which new calls differ.
@@ -500,13 +503,13 @@ impl LiveCall {
             peer: &mut self.peer,
             info: &mut self.info,
             media: &mut self.media,
-            session: &mut self.session,
+            session: &mut self.parts.session,
             participant: &mut self.participant,
             failover: &mut self.failover,
         }
     }
 
-    /// See [`SipSession::ask`].
+    /// See [`DialogSender::ask`].
     fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
         self.sip().ask(ask, endpoint, now)
     }
@@ -546,12 +549,15 @@ impl SipSession<'_> {
         }
     }
 
-    /// Sends a request in the dialog. Returns `false` without a dialog, or if too many requests are pending.
+    /// See [`DialogSender::ask`].
     fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
-        self.peer
-            .follow_phone(self.side.dialog(), self.failover.is_resuming());
-        let dialog = self.side.dialog();
-        dialog.is_some_and(|dialog| self.requests.ask(dialog, ask, endpoint, now).is_ok())
+        let mut dialog = DialogSender {
+            side: self.side,
+            requests: self.requests,
+            peer: self.peer,
+            failover: self.failover,
+        };
+        dialog.ask(ask, endpoint, now)
     }
 
     /// Applies the negotiated stream to the media leg, the participant, the trace and the record.
@@ -569,5 +575,23 @@ impl SipSession<'_> {
         {
             self.media.report_stream(&stream, self.profile(), services);
         }
+    }
+}
+
+/// The parts of a call that send a request in its dialog.
+struct DialogSender<'a> {
+    side: &'a mut Side,
+    requests: &'a mut DialogClient,
+    peer: &'a mut CallPeer,
+    failover: &'a CallFailover,
+}
+
+impl DialogSender<'_> {
+    /// Sends a request in the dialog. Returns `false` without a dialog, or if too many requests are pending.
+    fn ask(&mut self, ask: DialogRequest, endpoint: &mut Endpoint, now: Instant) -> bool {
+        self.peer
+            .follow_phone(self.side.dialog(), self.failover.is_resuming());
+        let dialog = self.side.dialog();
+        dialog.is_some_and(|dialog| self.requests.ask(dialog, ask, endpoint, now).is_ok())
     }
 }

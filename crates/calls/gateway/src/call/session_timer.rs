@@ -11,6 +11,7 @@ use tandem_sip_proto::session_timer::{
 use tandem_sip_proto::{DialogRequest, Failure, HeaderName, Message, Method};
 
 use super::media::CallMedia;
+use super::part::{Part, PartContext};
 use crate::saved_call::SavedParts;
 use crate::sip::invitation::refreshed_by_caller;
 
@@ -25,7 +26,7 @@ pub(crate) struct SessionRefresh {
 }
 
 /// The work of a call whose session timer is due.
-pub(super) enum SessionStep {
+enum SessionStep {
     /// Send this request. If that fails, call [`SessionRefresh::handle_unsent`].
     Refresh(DialogRequest),
     /// Pass this input to the state machine, which ends the call.
@@ -77,11 +78,6 @@ impl SessionRefresh {
         }
     }
 
-    /// A restored call has no timer until its peer has responded, so [`Self::resumed`] gets this value only then.
-    pub(super) fn save(&self, saved: &mut SavedParts) {
-        saved.session_expires = self.expires_value();
-    }
-
     /// Starts the timer, and returns the header fields of our 2xx.
     pub(super) fn begin(&mut self, now: Instant) -> Vec<(&'static str, String)> {
         let Some(agreed) = self.agreed.take() else {
@@ -120,12 +116,8 @@ impl SessionRefresh {
         self.timer.map(|timer| timer.asked().value())
     }
 
-    pub(super) fn poll_timeout(&self) -> Option<Instant> {
-        self.timer.as_ref().map(SessionTimer::poll_timeout)
-    }
-
-    /// Refreshes the session or ends it, if either is due.
-    pub(super) fn handle_timeout(
+    /// The refresh or the end of the session, if either is due.
+    fn next_step(
         &mut self,
         call: &CallId,
         media: &mut CallMedia,
@@ -147,7 +139,7 @@ impl SessionRefresh {
     }
 
     /// The request of [`SessionStep::Refresh`] could not be sent, and is made again later.
-    pub(super) fn handle_unsent(&mut self, call: &CallId, media: &mut CallMedia, now: Instant) {
+    fn handle_unsent(&mut self, call: &CallId, media: &mut CallMedia, now: Instant) {
         tracing::debug!(%call, "a refresh cannot be sent now");
         // No response will close the offer of this re-INVITE, and an open offer blocks all later ones of both sides. An
         // UPDATE has none: an offer that is open then belongs to another exchange.
@@ -200,6 +192,30 @@ impl SessionRefresh {
         if let Some(timer) = &mut self.timer {
             timer.postpone(now);
         }
+    }
+}
+
+impl Part for SessionRefresh {
+    fn poll_timeout(&self) -> Option<Instant> {
+        self.timer.as_ref().map(SessionTimer::poll_timeout)
+    }
+
+    fn handle_timeout(&mut self, call: &mut PartContext<'_>) -> Option<Input> {
+        match self.next_step(call.id, call.media, call.now)? {
+            SessionStep::End(input) => Some(input),
+            SessionStep::Refresh(request) => {
+                let is_sent = call.ask(request);
+                if !is_sent {
+                    self.handle_unsent(call.id, call.media, call.now);
+                }
+                None
+            }
+        }
+    }
+
+    /// A restored call has no timer until its peer has responded, so [`Self::resumed`] gets this value only then.
+    fn save(&self, saved: &mut SavedParts, _began: Instant) {
+        saved.session_expires = self.expires_value();
     }
 }
 
@@ -295,7 +311,7 @@ mod tests {
         fn next_unsent_refresh(&mut self) -> DialogRequest {
             let id = CallId::from_random(1);
             let due = self.session.poll_timeout().expect("a timer");
-            let step = self.session.handle_timeout(&id, &mut self.media, due);
+            let step = self.session.next_step(&id, &mut self.media, due);
             let Some(SessionStep::Refresh(request)) = step else {
                 panic!("no refresh was due");
             };

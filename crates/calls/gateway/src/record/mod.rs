@@ -191,17 +191,17 @@ pub(crate) fn anonymize(record: &mut CallRecord) {
     };
 }
 
-/// The other end of a call that is being answered. `root` is the catalog of the default project.
-pub(crate) fn peer_kind(record: &CallRecord, flow: Flow, root: &ProjectCatalog) -> PeerKind {
+/// The other end of a call that is being answered. `operator` is the catalog of the default project.
+pub(crate) fn peer_kind(record: &CallRecord, flow: Flow, operator: &ProjectCatalog) -> PeerKind {
     // Both may have a trunk, yet use no carrier: a phone that dials a trunk's number, and the call with which this node
     // reaches itself in an attended transfer.
     if record.account().is_some() || flow.peer == flow.local {
         return PeerKind::Extension;
     }
     // The trunk's owner decides, because the loan may have ended while the call rang.
-    let is_over_operators_trunk = record
-        .trunk()
-        .is_some_and(|id| root.inbound_trunk(id).is_some() || root.outbound_trunk(id).is_some());
+    let is_over_operators_trunk = record.trunk().is_some_and(|id| {
+        operator.inbound_trunk(id).is_some() || operator.outbound_trunk(id).is_some()
+    });
     if is_over_operators_trunk && !record.id.project().is_default() {
         PeerKind::LentCarrier
     } else {

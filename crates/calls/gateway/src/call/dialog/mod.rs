@@ -104,7 +104,7 @@ impl LiveCall {
     /// Handles BYE, which ends the call even before the answer (RFC 3261 §15.1.2).
     fn handle_bye(&mut self, bye: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
         let _ending = spans::bye(self.spans.call(), "peer");
-        self.details.note_end();
+        self.parts.details.note_end();
         cx.endpoint.respond(bye.tx, &Reply::new(200), cx.now);
         remember_peer_reason(&self.id, bye.message, cx.services);
         self.feed(Input::Bye, cx);

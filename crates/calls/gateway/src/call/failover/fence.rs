@@ -54,7 +54,7 @@ fn hold_end(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     call.failover
         .suspension
         .begin(call.slot, &mut cx.failover.lease);
-    call.details.note_end();
+    call.parts.details.note_end();
     call.media.stop_sending(call.peer.flow(), cx.services);
     call.script.stop();
     if !call.failover.end_guard.has_media() {

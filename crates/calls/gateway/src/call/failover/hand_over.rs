@@ -15,6 +15,7 @@ use tandem_telemetry::instruments;
 
 use super::dialog_owner::DialogOwner;
 use super::{fence, is_established, is_floating, path, save};
+use crate::call::part::Part;
 use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall};
 use crate::command::HandOverOrder;
@@ -63,7 +64,7 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
     if call.failover.is_frozen() || call.has_panicked {
         return Mobility::Busy;
     }
-    let is_transferring = call.transfer.poll_timeout().is_some();
+    let is_transferring = call.parts.transfer.poll_timeout().is_some();
     // A copy does not contain these pending operations, nor the digits of a PIN, which are dialled before the call has
     // a room. Each is over in seconds.
     let is_busy = call.participant.id().is_none()

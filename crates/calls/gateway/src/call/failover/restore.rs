@@ -11,7 +11,7 @@ use tandem_failover_io::Approach;
 use tandem_model::ReasonCode;
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::Reservation;
-use tandem_sip_proto::{DialogClient, Flow};
+use tandem_sip_proto::Flow;
 use tandem_tasks::{contain_panic, fail_point};
 use tandem_telemetry::instruments;
 

@@ -240,7 +240,7 @@ pub(super) fn end_lost(
     if has_dialog {
         call.send_bye(ReasonCode::NodeLost, cx);
     }
-    call.details.note_earlier_end(ended);
+    call.parts.details.note_earlier_end(ended);
     fence::drop_call(call, ReasonCode::NodeLost, cx);
 }
 

@@ -120,7 +120,7 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     let residency = call.info.residency.clone();
     let mut saved = outline::around(
         state,
-        call.details.clock(),
+        call.parts.details.clock(),
         residency,
         &call.id,
         cx.services,

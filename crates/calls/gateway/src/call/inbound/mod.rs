@@ -123,7 +123,7 @@ impl LiveCall {
             .profile()
             // `true`: with the trunk's header fields that have a fixed value.
             .fields(true, || self.participant.attributes(cx.services));
-        let timer = self.session.begin(cx.now);
+        let timer = self.parts.session.begin(cx.now);
         let tag = self.side.local_tag();
         let contact = self.side.contact(self.peer.flow());
         let described = self.media.first_description();

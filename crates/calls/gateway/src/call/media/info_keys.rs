@@ -3,8 +3,11 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
+use tandem_call::Input;
 use tandem_rtp_proto::DialString;
 use tandem_sip_proto::{DialogRequest, Method};
+
+use crate::call::part::{Part, PartContext};
 
 /// The time from one key to the next, and the length of a pause, as for telephone events.
 const SLOT: Duration = Duration::from_millis(500);
@@ -21,13 +24,6 @@ pub(crate) struct InfoKeys {
     due: Option<Instant>,
 }
 
-/// The action that is due.
-pub(crate) enum InfoStep {
-    Send(DialogRequest),
-    /// The last key has been sent.
-    Done,
-}
-
 impl InfoKeys {
     /// Adds keys, and `w` for a pause. A text with other characters is ignored.
     pub(crate) fn queue(&mut self, keys: &str, now: Instant) {
@@ -38,18 +34,27 @@ impl InfoKeys {
         }
         self.due.get_or_insert(now);
     }
+}
 
-    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
+impl Part for InfoKeys {
+    fn poll_timeout(&self) -> Option<Instant> {
         self.due
     }
 
-    pub(crate) fn handle_timeout(&mut self, now: Instant) -> Option<InfoStep> {
-        self.due.take_if(|due| *due <= now)?;
+    fn handle_timeout(&mut self, call: &mut PartContext<'_>) -> Option<Input> {
+        self.due.take_if(|due| *due <= call.now)?;
         let Some(key) = self.queue.pop_front() else {
-            return Some(InfoStep::Done);
+            return Some(Input::DtmfSent);
         };
-        self.due = Some(now + SLOT);
-        (key != 'W').then(|| InfoStep::Send(info(key)))
+        self.due = Some(call.now + SLOT);
+        if key == 'W' {
+            return None;
+        }
+        let is_sent = call.ask(info(key));
+        if !is_sent {
+            tracing::debug!(call = %call.id, "a key is lost, because the peer answers no requests");
+        }
+        None
     }
 }
 

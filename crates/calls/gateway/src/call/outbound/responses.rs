@@ -47,9 +47,11 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
         UacEvent::Progress(message) => {
             outbound.note_progress(message.status());
             if matches!(message.status(), 180 | 183) {
-                call.details.note_ringing(&call.id, cx.services, |record| {
-                    steps::set_attempts(record, &tried, cx.now);
-                });
+                call.parts
+                    .details
+                    .note_ringing(&call.id, cx.services, |record| {
+                        steps::set_attempts(record, &tried, cx.now);
+                    });
                 call.report_status(StatusEvent::Ringing, cx.services);
             }
             (

@@ -177,9 +177,12 @@ pub(super) fn handle_outcome(
 ) {
     set_ringback(&call.media, false, cx.services);
     match result {
-        Ok(branch) => {
-            script::dial::handle_answer(&mut call.script, branch.id, call.details.now(), cx.now)
-        }
+        Ok(branch) => script::dial::handle_answer(
+            &mut call.script,
+            branch.id,
+            call.parts.details.now(),
+            cx.now,
+        ),
         Err(reason) => script::dial::handle_failure(&mut call.script, &call.id, reason, cx.now),
     }
     call.feed(Input::SuspendWait(false), cx);

@@ -6,7 +6,10 @@
 use std::time::{Duration, Instant};
 
 use tandem_audio::Sound;
+use tandem_call::Input;
 use tandem_model::{Attributes, attribute};
+
+use crate::call::part::{Part, PartContext};
 
 /// How long after the answer a recorder may take to join. If none comes, the greeting must not wait for ever.
 const RECORDER_TIMEOUT: Duration = Duration::from_secs(2);
@@ -35,32 +38,34 @@ impl Announcement {
         }
     }
 
-    pub(crate) fn call_activated(&mut self, now: Instant) {
-        if matches!(self, Self::AwaitsAnswer) {
-            *self = Self::PendingUntil(now + RECORDER_TIMEOUT);
-        }
-    }
-
     pub(super) fn began(&mut self, sound: &Sound, now: Instant) {
         if !matches!(self, Self::Over) {
             let seconds = sound.samples().len() as f64 / f64::from(Sound::RATE);
             *self = Self::PendingUntil(now + Duration::from_secs_f64(seconds) + PLAYOUT_MARGIN);
         }
     }
+}
 
-    /// Whether the attribute must be removed now.
-    pub(crate) fn handle_timeout(&mut self, now: Instant) -> bool {
-        let is_due = self.poll_timeout().is_some_and(|at| at <= now);
-        if is_due {
-            *self = Self::Over;
+impl Part for Announcement {
+    fn handle_active(&mut self, now: Instant) {
+        if matches!(self, Self::AwaitsAnswer) {
+            *self = Self::PendingUntil(now + RECORDER_TIMEOUT);
         }
-        is_due
     }
 
-    pub(crate) fn poll_timeout(self) -> Option<Instant> {
-        match self {
+    fn poll_timeout(&self) -> Option<Instant> {
+        match *self {
             Self::PendingUntil(at) => Some(at),
             Self::Over | Self::AwaitsAnswer => None,
         }
+    }
+
+    fn handle_timeout(&mut self, call: &mut PartContext<'_>) -> Option<Input> {
+        if self.poll_timeout().is_some_and(|at| at <= call.now) {
+            *self = Self::Over;
+            call.participant
+                .set_attributes(&[(attribute::ANNOUNCEMENT_PENDING, "")], call.node.services);
+        }
+        None
     }
 }

@@ -111,7 +111,7 @@ impl LiveCall {
         // Rules and callbacks give bare names.
         entry.room = entry.room.in_project(self.id.project());
         let is_announced = node.config.recording_announcement.is_some() && !is_resumed;
-        self.announcement = Announcement::new(&mut entry.attributes, is_announced);
+        self.parts.announcement = Announcement::new(&mut entry.attributes, is_announced);
         self.hold.enter(&entry.attributes, is_resumed);
         Some(entry)
     }
@@ -170,7 +170,7 @@ impl LiveCall {
     pub(super) fn entered(&mut self, room: Option<&RoomSid>) {
         self.side.take_pending_join();
         // The agent of a former room owes no reply.
-        self.agent.excuse();
+        self.parts.agent.excuse();
         // From now on, the call leaves its bridge through its participant.
         self.failover.take_bridge();
         let participant = self.participant.id();

@@ -22,14 +22,16 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::Recorded => {
             // The gateway plays it, because its music for a waiting caller would replace a sound from the room's node.
             if let Some(sound) = cx.config.recording_announcement.clone() {
-                call.announcement.began(&sound, cx.now);
+                call.parts.announcement.began(&sound, cx.now);
                 call.media
                     .with_leg(cx.services, |media, leg| media.announce(leg, sound));
                 call.drive(cx);
             }
             return;
         }
-        RoomEvent::Fault(reason) => return call.agent.handle_fault(reason, &call.id, cx.services),
+        RoomEvent::Fault(reason) => {
+            return call.parts.agent.handle_fault(reason, &call.id, cx.services);
+        }
         RoomEvent::Entered { heard } => {
             call.entered(None);
             cx.ringing.entered(call.slot);
@@ -52,7 +54,8 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
 
 /// Follows the call that this one is connected to in the room: it may hold this call, or have early media.
 fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallContext<'_>) {
-    call.hold_music
+    call.parts
+        .hold_music
         .set_held(state == OtherParty::Holding, cx.now);
     if state == OtherParty::EarlyMedia {
         call.pass_early_media(cx);
@@ -67,7 +70,7 @@ fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallConte
 pub(crate) fn handle_key(call: &mut LiveCall, key: char, cx: &mut CallContext<'_>) {
     call.script.handle_key_of_room(key);
     // An agent answers a menu with keys.
-    call.agent.excuse();
+    call.parts.agent.excuse();
     call.send_keys(key.encode_utf8(&mut [0; 4]), cx);
     call.drive(cx);
 }
@@ -101,9 +104,11 @@ pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>)
 
 /// Notes an agent that the peer can hear, for the record.
 pub(crate) fn agent_joined(call: &mut LiveCall, name: &str, cx: &CallContext<'_>) {
-    call.details.note_agent(&call.id, name, cx.services);
+    call.parts.details.note_agent(&call.id, name, cx.services);
     if call.is_answered() {
-        call.details.await_first_word(&call.media, cx.services);
+        call.parts
+            .details
+            .await_first_word(&call.media, cx.services);
     }
 }
 

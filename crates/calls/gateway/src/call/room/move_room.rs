@@ -14,6 +14,7 @@ use super::entry::first_entry;
 use super::{RoomParticipant, relayed_audio};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
+use crate::call::part::Part;
 use crate::call::{CallContext, LiveCall};
 use crate::forwarders::sink;
 
@@ -160,11 +161,11 @@ fn change_room(
     });
     call.failover.note_move();
     let now = Instant::now();
-    call.announcement = announcement;
+    call.parts.announcement = announcement;
     // The new room reports a hold by itself.
-    call.hold_music.set_held(false, now);
+    call.parts.hold_music.set_held(false, now);
     if call.is_answered() {
-        call.announcement.call_activated(now);
+        call.parts.announcement.handle_active(now);
     }
     call.save_soon(cx.failover, cx.services, now);
     Ok(())

@@ -35,7 +35,7 @@ pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut C
     let Some(order) = ringing::transfer::take_order(call.profile(), &call.media, order, cx) else {
         return;
     };
-    let Some(order) = call.transfer.join(order) else {
+    let Some(order) = call.parts.transfer.join(order) else {
         return;
     };
     let sent = admit(call.profile(), &order.request, cx.services).and_then(|()| {
@@ -50,7 +50,9 @@ pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut C
         let _ = order.requester.send(Err(error));
         return;
     }
-    call.transfer.begin(order, &call.media, cx.services, cx.now);
+    call.parts
+        .transfer
+        .begin(order, &call.media, cx.services, cx.now);
     call.drive(cx);
 }
 
@@ -80,7 +82,7 @@ pub(super) fn handle_input(
     cx: &mut CallContext<'_>,
 ) {
     // The number stays the same and has been admitted, so the limits against toll fraud do not count it again.
-    if let Some(request) = call.transfer.request_to_repeat(&input)
+    if let Some(request) = call.parts.transfer.request_to_repeat(&input)
         && let Some(request) =
             with_sip_uri(request, call.side.dialog(), &call.info, call.peer.flow())
         && call.ask(refer_out::refer(&request, cx.services), cx.endpoint, cx.now)
@@ -89,6 +91,7 @@ pub(super) fn handle_input(
         input = TransferInput::Repeated;
     }
     let transferred = call
+        .parts
         .transfer
         .handle_input(input, &call.media, cx.services, cx.now);
     call.handle_inputs(transferred, cx.now);

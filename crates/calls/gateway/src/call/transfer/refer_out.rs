@@ -16,6 +16,7 @@ use tokio::sync::oneshot;
 
 use crate::call::authority::live_record;
 use crate::call::media::CallMedia;
+use crate::call::part::{Part, PartContext};
 use crate::command::orders::TransferOrder;
 use crate::record::steps::transfer_status;
 use crate::services::Services;
@@ -95,22 +96,6 @@ impl OutgoingTransfer {
         transfer.drive(media, services)
     }
 
-    /// Reports a transfer that has taken too long. Returns the input that hangs up a transferred peer that has stayed.
-    pub(crate) fn handle_timeout(
-        &mut self,
-        media: &CallMedia,
-        services: &Services,
-        now: Instant,
-    ) -> Option<Input> {
-        let transfer = self.last.as_mut()?;
-        transfer.state_machine.handle_timeout(now);
-        transfer.drive(media, services)
-    }
-
-    pub(crate) fn poll_timeout(&self) -> Option<Instant> {
-        self.last.as_ref()?.state_machine.poll_timeout()
-    }
-
     /// Ends the transfer of a call that has ended or has a new peer, and reports the outcome if there was none before.
     pub(crate) fn end(&mut self, services: &Services) {
         if let Some(transfer) = self.last.take()
@@ -118,6 +103,19 @@ impl OutgoingTransfer {
         {
             report(&transfer.request.call, outcome, requesters, services);
         }
+    }
+}
+
+impl Part for OutgoingTransfer {
+    fn poll_timeout(&self) -> Option<Instant> {
+        self.last.as_ref()?.state_machine.poll_timeout()
+    }
+
+    /// Reports a transfer that has taken too long. Returns the input that hangs up a transferred peer that has stayed.
+    fn handle_timeout(&mut self, call: &mut PartContext<'_>) -> Option<Input> {
+        let transfer = self.last.as_mut()?;
+        transfer.state_machine.handle_timeout(call.now);
+        transfer.drive(call.media, call.node.services)
     }
 }
 

@@ -235,7 +235,7 @@ fn replace(
     call.open_leg(cx);
     let correlation_id = call.profile().correlation_id();
     dismiss_peer(call, cx);
-    call.transfer.end(cx.services);
+    call.parts.transfer.end(cx.services);
     let was_answered = call.is_answered();
     call.requests = DialogClient::new(Token::Call(call.slot).pack(), None, rand::random());
     call.referral = IncomingTransfer::default();
@@ -249,7 +249,7 @@ fn replace(
     call.failover
         .peer_replaced(&mut call.media, cx.services, cx.now);
     call.info.remote_headers = RemoteHeaders::of(invite.message);
-    call.session = replacement.session;
+    call.parts.session = replacement.session;
     match &mut call.side {
         Side::Inbound(inbound) => {
             inbound.dialog = dialog;
@@ -270,7 +270,7 @@ fn replace(
         call.handle_inputs(answered, cx.now);
         return call.drive(cx);
     }
-    let timer = call.session.begin(cx.now);
+    let timer = call.parts.session.begin(cx.now);
     let contact = call.side.contact(call.peer.flow());
     let tag = own_tag(&call.id, &mut call.side, cx.services);
     let reply = session_reply(&contact, &timer, Some(&replacement.body)).to_tag(&tag);

@@ -1,25 +1,21 @@
-//! The functions that go through all parts of a call: to create them, to save and restore them, and to run their timers.
+//! Creates, saves and restores a call, and runs its timers.
 //!
-//! A part does the work in its own module. `new` and `save` name every field of [`LiveCall`] without `..`, so a new part
-//! does not compile until it is saved, or left out on purpose. A part that is left out says why where it is defined, and
-//! begins anew in a restored call.
+//! The parts in the table of [`Parts`] need no line here. The other fields need arguments of their own. `new` and `save`
+//! name every field of [`LiveCall`] without `..`, so a new one does not compile until it is saved, or left out on purpose.
 
 use std::time::Instant;
 
 use tandem_call::{Call, Input};
-use tandem_model::attribute;
 use tandem_rooms::Restrictions;
-use tandem_rtp_io::Media;
 use tandem_sip_proto::DialogClient;
 use tandem_tasks::fail_point;
 use tandem_telemetry::instruments::TrunkSeries;
 
-use super::media::info_keys::InfoStep;
-use super::session_timer::SessionStep;
+use super::part::{Part, PartContext};
 use super::{
-    AgentMonitor, Announcement, CallContext, CallFailover, CallHold, CallPeer, CallScript,
-    DetailsWriter, DtmfFilter, EndRequest, HoldMusic, IncomingTransfer, InfoKeys, LiveCall,
-    LocalNode, NewCall, OutgoingTransfer, RoomParticipant, Side, StatusCallbacks, script,
+    CallContext, CallFailover, CallHold, CallPeer, CallScript, DialogSender, DtmfFilter,
+    EndRequest, IncomingTransfer, LiveCall, LocalNode, NewCall, Parts, RoomParticipant, Side,
+    StatusCallbacks, script,
 };
 use crate::login::outbound_login;
 use crate::saved_call::{SavedCall, SavedParts};
@@ -40,19 +36,16 @@ impl LiveCall {
             info: call.info,
             media: call.media,
             dtmf: DtmfFilter::default(),
-            info_keys: InfoKeys::default(),
-            session: call.session,
             participant: RoomParticipant::Absent,
-            agent: AgentMonitor::default(),
+            parts: Parts {
+                session: call.session,
+                ..Parts::default()
+            },
             hold: CallHold::default(),
-            hold_music: HoldMusic::default(),
-            announcement: Announcement::default(),
             end_request: EndRequest::default(),
             script: CallScript::default(),
-            transfer: OutgoingTransfer::default(),
             referral: IncomingTransfer::default(),
             failover: CallFailover::default(),
-            details: DetailsWriter::new(),
             status_callbacks: StatusCallbacks::default(),
             began: call.began,
             deadline: None,
@@ -74,16 +67,19 @@ impl LiveCall {
     ) -> Self {
         // A caller in a room has already begun the script of its rule, and the rule may have been changed since.
         let has_begun_script = saved.request.is_none() && failover.is_reentering();
-        Self {
+        let mut restored = Self {
             peer: CallPeer::restore(&saved.peer, &mut call, node),
             requests: restore_requests(slot, saved, node.services),
             script: CallScript::restore(saved.script.take(), has_begun_script),
-            details: DetailsWriter::restore(&saved.record),
             // It keeps the session timer and the participant until the peer has accepted this process.
             failover,
             final_status: 200,
             ..Self::new(slot, call)
+        };
+        for part in restored.parts.iter_mut() {
+            part.restore(saved, restored.began);
         }
+        restored
     }
 
     /// The state of an answered call. `None` if it has no agreed media, or its participant was removed.
@@ -102,26 +98,20 @@ impl LiveCall {
             peer,
             info,
             media,
-            session,
             participant,
+            parts,
             script,
             failover,
             began,
             // The record has these, or they follow from it.
             id: _,
-            details: _,
-            agent: _,
             status_callbacks: _,
             final_status: _,
-            // These follow from the attributes of the participant, and from its room.
+            // It follows from the attributes of the participant, and from its room.
             hold: _,
-            hold_music: _,
-            announcement: _,
             // Local, and over in seconds. A hand-over waits for a transfer, and passes an end on.
             dtmf: _,
-            info_keys: _,
             end_request: _,
-            transfer: _,
             referral: _,
             // Local to this process.
             slot: _,
@@ -132,14 +122,16 @@ impl LiveCall {
             trunk_call: _,
             spans: _,
         } = self;
-        let mut parts = SavedParts {
+        let mut saved = SavedParts {
             has_login: !requests.has_no_login(),
             has_passed_pin: entry.is_none()
                 && matches!(state_machine, Call::Inbound(inbound) if inbound.has_passed_pin()),
             ..SavedParts::default()
         };
-        session.save(&mut parts);
-        failover.save(media, &mut parts);
+        for part in parts.iter() {
+            part.save(&mut saved, *began);
+        }
+        failover.save(media, &mut saved);
         Some(SavedCall {
             dialog: side.dialog()?.save(),
             peer: peer.save(side, node)?,
@@ -154,7 +146,7 @@ impl LiveCall {
             has_moved: failover.has_moved(),
             max_duration: state_machine.ends_at() - *began,
             script: script.save(now),
-            parts,
+            parts: saved,
         })
     }
 
@@ -166,14 +158,9 @@ impl LiveCall {
         [
             self.state_machine.poll_timeout(),
             of_invite,
-            self.transfer.poll_timeout(),
-            self.session.poll_timeout(),
+            self.parts.iter().filter_map(Part::poll_timeout).min(),
             self.media.poll_timeout(),
-            self.info_keys.poll_timeout(),
             self.failover.poll_timeout(),
-            self.announcement.poll_timeout(),
-            self.hold_music.poll_timeout(),
-            self.agent.poll_timeout(),
             self.script.poll_timeout().filter(|_| script::may_run(self)),
         ]
         .into_iter()
@@ -187,15 +174,6 @@ impl LiveCall {
         self.deadline = None;
         fail_point("timer", &self.id);
         self.state_machine.handle_timeout(cx.now);
-        if self.hold_music.handle_timeout(cx.now) {
-            self.media.with_leg(cx.services, Media::await_speech);
-        }
-        if self.announcement.handle_timeout(cx.now) {
-            self.participant
-                .set_attributes(&[(attribute::ANNOUNCEMENT_PENDING, "")], cx.services);
-        }
-        self.agent
-            .handle_timeout(&self.id, self.slot, cx.node(), cx.now);
         match &mut self.side {
             Side::Inbound(inbound) => {
                 let timed_out = inbound.handle_timeout(self.peer.flow(), cx.endpoint, cx.now);
@@ -203,38 +181,34 @@ impl LiveCall {
             }
             Side::Outbound(outbound) => outbound.handle_timeout(cx.endpoint, cx.now),
         }
-        let transferred = self
-            .transfer
-            .handle_timeout(&self.media, cx.services, cx.now);
-        self.handle_inputs(transferred, cx.now);
-        match self
-            .session
-            .handle_timeout(&self.id, &mut self.media, cx.now)
-        {
-            None => {}
-            Some(SessionStep::End(input)) => self.handle_input(input, cx.now),
-            Some(SessionStep::Refresh(request)) => {
-                let is_sent = self.ask(request, cx.endpoint, cx.now);
-                if !is_sent {
-                    self.session
-                        .handle_unsent(&self.id, &mut self.media, cx.now);
-                }
-            }
-        }
-        match self.info_keys.handle_timeout(cx.now) {
-            None => {}
-            Some(InfoStep::Done) => self.handle_input(Input::DtmfSent, cx.now),
-            Some(InfoStep::Send(info)) => {
-                let is_sent = self.ask(info, cx.endpoint, cx.now);
-                if !is_sent {
-                    tracing::debug!(call = %self.id, "a key is lost, because the peer answers no requests");
-                }
-            }
-        }
+        let inputs = self.wake_parts(cx);
+        self.handle_inputs(inputs, cx.now);
         if self.media.liveness_mut().handle_timeout(cx.now) {
             self.handle_input(Input::MediaTimedOut, cx.now);
         }
         self.drive(cx);
+    }
+
+    fn wake_parts(&mut self, cx: &mut CallContext<'_>) -> Vec<Input> {
+        let mut call = PartContext {
+            id: &self.id,
+            slot: self.slot,
+            media: &mut self.media,
+            participant: &mut self.participant,
+            dialog: DialogSender {
+                side: &mut self.side,
+                requests: &mut self.requests,
+                peer: &mut self.peer,
+                failover: &self.failover,
+            },
+            node: cx.node(),
+            endpoint: cx.endpoint,
+            now: cx.now,
+        };
+        self.parts
+            .iter_mut()
+            .filter_map(|part| part.handle_timeout(&mut call))
+            .collect()
     }
 }
 
