@@ -1,5 +1,8 @@
 //! Calls at a node that stops or is drained.
 
+use std::time::Duration;
+use std::{fs, thread};
+
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
@@ -8,7 +11,7 @@ use tandem_test_kit::{Phone, SipSocket, response, until};
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::failover::{expect_copies, expect_echo};
 use crate::receiver::Receiver;
-use crate::support::Node;
+use crate::support::{Node, write_node_config};
 use crate::{direct, reason, waiting};
 
 fn is_request(method: Method<'static>) -> impl Fn(&Message) -> bool {
@@ -121,8 +124,20 @@ fn ringing_caller_gets_503_and_its_end() {
 
 #[test]
 fn caller_whose_ack_is_lost_with_its_node_gets_a_bye() {
+    expect_bye_without_ack(Duration::ZERO);
+}
+
+#[test]
+fn caller_without_ack_gets_a_bye_when_its_call_is_given_up() {
+    expect_bye_without_ack(Duration::from_secs(6));
+}
+
+fn expect_bye_without_ack(outage: Duration) {
     let data = tempfile::tempdir().expect("a folder");
-    let mut node = Node::start(data.path(), &[]);
+    let config = write_node_config(data.path(), "", "[failover]\nmax_outage = \"5s\"");
+    let text = fs::read_to_string(&config).expect("read");
+    fs::write(&config, text.replace("at-once", "when-heard")).expect("written");
+    let mut node = Node::serve(&config);
     node.sip_api("CreateSIPDispatchRule", &direct("desk", ""));
     let [anna, mut bert] =
         ["anna", "bert"].map(|name| Phone::new(node.sip, name, "100", Codec::Pcmu, 440.0));
@@ -137,7 +152,8 @@ fn caller_whose_ack_is_lost_with_its_node_gets_a_bye() {
 
     node.signal("KILL");
     node.wait();
-    let _node = Node::start(data.path(), &[]);
+    thread::sleep(outage);
+    let _node = Node::serve(&config);
     let bye = anna.expect("BYE", is_request(Method::Bye));
     assert!(reason(&bye).contains("node-lost"));
     assert_eq!(

@@ -20,8 +20,8 @@ use tandem_prompts::Speech;
 use tandem_rooms::{RoomEvent, RpcRequest};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::{CommandSender, LookupResult, Resolver};
-use tandem_sip_proto::Flow;
 use tandem_sip_proto::locate::Destination;
+use tandem_sip_proto::{Flow, PendingInvite};
 use tandem_streams::StreamEvent;
 use tandem_twiml::{Document, ListenEvent, StreamId};
 use tokio::sync::oneshot;
@@ -240,6 +240,8 @@ pub(crate) enum Order {
     Fence(Vec<CallId>, Instant),
     /// End a call that was ringing when its process failed.
     EndRinging(Box<RingingCall>),
+    /// Hang up the caller of a lost call that was sent 200, and whose ACK had not come.
+    HangUpUnconfirmed(CallId, Box<PendingInvite>),
     HandOver(HandOverOrder),
 }
 

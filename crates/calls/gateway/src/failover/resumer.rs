@@ -13,6 +13,7 @@ use tandem_failover_io::{Advice, Approach, End, LostCall, Orphan, Resume, Saved}
 use tandem_model::{CallId, ReasonCode};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_io::{CommandSender, Locals, host};
+use tandem_sip_proto::PendingInvite;
 use tandem_telemetry::instruments;
 
 use crate::command::{GatewayCommand, Order, Restoration};
@@ -63,8 +64,8 @@ impl Resumer {
     }
 
     fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {
-        for dialog in call.invites.iter_mut().flat_map(|invite| &mut invite.early) {
-            dialog.skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
+        for invite in &mut call.invites {
+            skip_take_overs(invite, take_overs);
         }
         let record = call.record.clone();
         let request = call.request.clone();
@@ -85,8 +86,30 @@ impl Resumer {
         }
     }
 
-    /// Hangs up a call whose end another process has reported. A call that was still ringing has no dialog, and is left alone.
+    /// Hangs up a lost caller that was sent 200. While its gateway was only silent, it could get no more than a 503.
+    fn hang_up_unconfirmed(&self, call: &RingingCall, take_overs: u32) {
+        // The early dialogs of a callee end with a CANCEL.
+        if call.request.is_some() {
+            return;
+        }
+        let id = &call.record.id;
+        let thread = self.command_sender.to_thread_of(id.as_str());
+        for mut invite in call.invites.iter().cloned() {
+            skip_take_overs(&mut invite, take_overs);
+            let is_posted = Order::HangUpUnconfirmed(id.clone(), Box::new(invite)).post(&thread);
+            if !is_posted {
+                tracing::debug!(call = %id, "the BYE of a lost caller is dropped, because its thread is busy");
+            }
+        }
+    }
+
+    /// Hangs up a call whose end another process has reported.
     fn send_bye(&self, id: &CallId, copy: Saved, source: Option<IpAddr>, take_overs: u32) {
+        if let Some(ringing) =
+            from_wire::ringing(id, copy.state.clone(), copy.clock, source, &self.locals)
+        {
+            return self.hang_up_unconfirmed(&ringing, take_overs);
+        }
         let saved = from_wire::call(id, copy.state, copy.clock);
         if !saved
             .is_some_and(|saved| self.restore(saved, source, take_overs, Restoration::Reported))
@@ -178,8 +201,9 @@ impl Resume for Resumer {
         let lost = if saved.state.is_empty() {
             outline::record(&id, saved.outline, saved.clock).map(|record| (record, None))
         } else if let Some(ringing) =
-            from_wire::ringing(&id, saved.state.clone(), saved.clock, None, &self.locals)
+            from_wire::ringing(&id, saved.state.clone(), saved.clock, held_ip, &self.locals)
         {
+            self.hang_up_unconfirmed(&ringing, take_overs);
             Some((ringing.record, ringing.request))
         } else if let Some(saved) = from_wire::call(&id, saved.state, saved.clock) {
             let lost = (saved.record.clone(), saved.request.clone());
@@ -220,6 +244,12 @@ impl Resume for Resumer {
             // If the queue is full, the next lease names the same calls.
             Order::Fence(superseded.to_vec(), lease).post(&sender);
         }
+    }
+}
+
+fn skip_take_overs(invite: &mut PendingInvite, take_overs: u32) {
+    for dialog in &mut invite.early {
+        dialog.skip(SKIPPED_REQUESTS.saturating_mul(take_overs));
     }
 }
 

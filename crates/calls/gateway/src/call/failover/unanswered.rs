@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_failover_io::End;
-use tandem_model::{ReasonCode, attribute};
+use tandem_model::{CallId, ReasonCode, attribute};
 use tandem_sip_proto::{ClientTx, PendingInvite, Reply};
 use tandem_telemetry::instruments;
 
@@ -150,9 +150,8 @@ fn end(call: RingingCall, cx: &mut CallContext<'_>) {
             let tag = services.tags().of(id.as_str());
             let refusal = Reply::new(status).to_tag(&tag).header("Reason", &reason);
             cx.endpoint.refuse_inherited(&invite, &refusal, cx.now);
-            // Present only if the caller was sent 200. One that has received it ignores the 503 (RFC 6026 §7.2).
-            for dialog in invite.early.into_iter().filter(|_| is_over) {
-                cx.hang_up_saved(&id, dialog, invite.flow, ReasonCode::NodeLost);
+            if is_over {
+                hang_up_unconfirmed(&id, invite, cx);
             }
             continue;
         };
@@ -182,6 +181,13 @@ fn end(call: RingingCall, cx: &mut CallContext<'_>) {
         count_attempt(record);
         report_loss(record, request.as_ref(), services);
     });
+}
+
+/// Sends a BYE if the caller was sent 200. One that has received it ignores a 503 (RFC 6026 §7.2).
+pub(super) fn hang_up_unconfirmed(id: &CallId, invite: PendingInvite, cx: &mut CallContext<'_>) {
+    for dialog in invite.early {
+        cx.hang_up_saved(id, dialog, invite.flow, ReasonCode::NodeLost);
+    }
 }
 
 /// Ends the calls that were placed for a lost caller. A callee that has answered would otherwise wait for it in their room.
