@@ -15,8 +15,9 @@ use crate::slot::Slot;
 /// A line in the table of [`Parts`](super::Parts) makes the call use all of these methods. A part that is not saved says
 /// why where it is defined.
 pub(super) trait Part {
-    /// The call is answered and in its room. This happens again after a take-over, so a restored timer should wait for
-    /// it: until then the call has no participant, and may not be this process's to act in.
+    /// The call is confirmed, has passed its PIN, and is in its room. This happens again when the room or the call has
+    /// moved. A restored timer should wait for it: until then the call has no participant, and may not be this
+    /// process's to act in.
     fn handle_active(&mut self, _now: Instant) {}
 
     /// When [`Self::handle_timeout`] has work to do.
