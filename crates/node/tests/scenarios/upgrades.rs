@@ -137,7 +137,7 @@ fn expect_bye_without_ack(outage: Duration) {
     let config = write_node_config(data.path(), "", "[failover]\nmax_outage = \"5s\"");
     let text = fs::read_to_string(&config).expect("read");
     fs::write(&config, text.replace("at-once", "when-heard")).expect("written");
-    let mut node = Node::serve(&config);
+    let node = Node::serve(&config);
     node.sip_api("CreateSIPDispatchRule", &direct("desk", ""));
     let [anna, mut bert] =
         ["anna", "bert"].map(|name| Phone::new(node.sip, name, "100", Codec::Pcmu, 440.0));
