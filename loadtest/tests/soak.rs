@@ -6,7 +6,7 @@ use std::process::Command;
 #[test]
 fn short_soak() {
     let soak = Path::new(env!("CARGO_BIN_EXE_tandem-soak"));
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("misbehaviour");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts/misbehaviour");
     let mut command = Command::new(script);
     command.arg("--short");
     // Uses the node that the workspace's tests have built. If there is none, the script builds it.
