@@ -7,10 +7,11 @@ use tandem_call_log::{CallEvent, CallRecord};
 use tandem_model::{AnsweredBy, CallId, ReasonCode, Speaker, SpeechEvent};
 use tandem_telemetry::instruments::AgentSeries;
 
+use super::PartContext;
 use super::details::since_answer;
 use super::node::LocalNode;
 use super::options::CallProfile;
-use super::part::{Part, PartContext};
+use super::part::Part;
 use super::silence_check;
 use crate::callbacks::PendingCallback;
 use crate::services::Services;

@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 use tandem_call::Input;
 use tandem_rtp_io::Media;
 
-use super::part::{Part, PartContext};
+use super::PartContext;
+use super::part::Part;
 
 /// The time for which the last words of the other party may still be on their way.
 const DRAIN_TIME: Duration = Duration::from_millis(300);

@@ -11,11 +11,11 @@ use tandem_sip_proto::DialogClient;
 use tandem_tasks::fail_point;
 use tandem_telemetry::instruments::TrunkSeries;
 
-use super::part::{Part, PartContext};
+use super::part::Part;
 use super::{
     CallContext, CallFailover, CallHold, CallPeer, CallScript, DialogSender, DtmfFilter,
-    EndRequest, IncomingTransfer, LiveCall, LocalNode, NewCall, Parts, RoomParticipant, Side,
-    StatusCallbacks, script,
+    EndRequest, IncomingTransfer, LiveCall, LocalNode, NewCall, PartContext, Parts,
+    RoomParticipant, Side, StatusCallbacks, script,
 };
 use crate::login::outbound_login;
 use crate::saved_call::{SavedCall, SavedParts};

@@ -12,6 +12,7 @@
 //! | [`LiveCall`] | [`CallProfile`]: parties, flow and settings, read-only |
 //! | [`LiveCall`] | [`SipSession`]: dialog, offers and answers, without the state machine |
 //! | [`LiveCall`] | [`ScriptRunner`](script::ScriptRunner): the script, and the rest read-only |
+//! | [`LiveCall`] | [`PartContext`]: media, participant and requests, for a part whose timer is due |
 //! | [`CallContext`] | [`LocalNode`]: settings and services, without the endpoint and the other calls |
 //!
 //! Only code that connects several parts, or two calls, takes the whole.
@@ -575,6 +576,25 @@ impl SipSession<'_> {
         {
             self.media.report_stream(&stream, self.profile(), services);
         }
+    }
+}
+
+/// What a part may use when its timer is due. It reaches neither the state machine, nor other parts, nor other calls.
+struct PartContext<'a> {
+    id: &'a CallId,
+    slot: Slot,
+    media: &'a mut CallMedia,
+    participant: &'a mut RoomParticipant,
+    dialog: DialogSender<'a>,
+    endpoint: &'a mut Endpoint,
+    node: LocalNode<'a>,
+    now: Instant,
+}
+
+impl PartContext<'_> {
+    /// See [`DialogSender::ask`].
+    fn ask(&mut self, request: DialogRequest) -> bool {
+        self.dialog.ask(request, self.endpoint, self.now)
     }
 }
 

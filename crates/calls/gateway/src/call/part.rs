@@ -3,12 +3,9 @@
 use std::time::Instant;
 
 use tandem_call::Input;
-use tandem_model::CallId;
-use tandem_sip_proto::{DialogRequest, Endpoint};
 
-use super::{CallMedia, DialogSender, LocalNode, RoomParticipant};
+use super::PartContext;
 use crate::saved_call::{SavedCall, SavedParts};
-use crate::slot::Slot;
 
 /// State of a call that has a timer, or survives a failover. It begins with its `Default`.
 ///
@@ -38,25 +35,6 @@ pub(super) trait Part {
     /// Reads the copy of another process, whose release may lack this part's fields. `began` is the start of the call by
     /// the clock of this process.
     fn restore(&mut self, _saved: &SavedCall, _began: Instant) {}
-}
-
-/// What a part may use when its timer is due. It reaches neither the state machine, nor other parts, nor other calls.
-pub(super) struct PartContext<'a> {
-    pub(super) id: &'a CallId,
-    pub(super) slot: Slot,
-    pub(super) media: &'a mut CallMedia,
-    pub(super) participant: &'a mut RoomParticipant,
-    pub(super) dialog: DialogSender<'a>,
-    pub(super) endpoint: &'a mut Endpoint,
-    pub(super) node: LocalNode<'a>,
-    pub(super) now: Instant,
-}
-
-impl PartContext<'_> {
-    /// See [`DialogSender::ask`].
-    pub(super) fn ask(&mut self, request: DialogRequest) -> bool {
-        self.dialog.ask(request, self.endpoint, self.now)
-    }
 }
 
 /// Declares a struct of parts, and the iterators over them, so that no list can lack one.

@@ -10,8 +10,9 @@ use tandem_sip_proto::session_timer::{
 };
 use tandem_sip_proto::{DialogRequest, Failure, HeaderName, Message, Method};
 
+use super::PartContext;
 use super::media::CallMedia;
-use super::part::{Part, PartContext};
+use super::part::Part;
 use crate::saved_call::SavedParts;
 use crate::sip::invitation::refreshed_by_caller;
 

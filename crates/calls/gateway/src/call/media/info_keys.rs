@@ -7,7 +7,8 @@ use tandem_call::Input;
 use tandem_rtp_proto::DialString;
 use tandem_sip_proto::{DialogRequest, Method};
 
-use crate::call::part::{Part, PartContext};
+use crate::call::PartContext;
+use crate::call::part::Part;
 
 /// The time from one key to the next, and the length of a pause, as for telephone events.
 const SLOT: Duration = Duration::from_millis(500);

@@ -9,7 +9,8 @@ use tandem_audio::Sound;
 use tandem_call::Input;
 use tandem_model::{Attributes, attribute};
 
-use crate::call::part::{Part, PartContext};
+use crate::call::PartContext;
+use crate::call::part::Part;
 
 /// How long after the answer a recorder may take to join. If none comes, the greeting must not wait for ever.
 const RECORDER_TIMEOUT: Duration = Duration::from_secs(2);

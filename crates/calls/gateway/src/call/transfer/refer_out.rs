@@ -14,9 +14,10 @@ use tandem_rtp_io::Toward;
 use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reply};
 use tokio::sync::oneshot;
 
+use crate::call::PartContext;
 use crate::call::authority::live_record;
 use crate::call::media::CallMedia;
-use crate::call::part::{Part, PartContext};
+use crate::call::part::Part;
 use crate::command::orders::TransferOrder;
 use crate::record::steps::transfer_status;
 use crate::services::Services;
