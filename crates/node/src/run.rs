@@ -218,7 +218,7 @@ impl Node {
         let mut api = api::api_config(config, tls, capture.handle(), rooms.webrtc(), &streams)?;
         api.advertised.clone_from(&advertised);
         let test_phone = api::start_test_phone(config, media.handle(), &mut api)?;
-        let stores = Stores::open(config, state.nodes(), capture.handle()).await?;
+        let stores = Stores::open(config, &state, capture.handle()).await?;
         let listeners = Listeners::bind(&api).await?;
         let outputs =
             Outputs::start(&api, &listeners.url(&api), &state, rooms.all(), &stores).await?;

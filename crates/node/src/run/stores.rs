@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_call_store::{Records, StoreConfig};
-use tandem_membership::nodes::Nodes;
 use tandem_node::config::Config;
 use tandem_replicas::ReplicaTracker;
 use tandem_sip_trace::Capture;
 use tandem_tasks::TaskGroup;
 
 use super::HAND_OVER_TIMEOUT;
+use super::state::State;
 
 /// The call records, and `ReplicaTracker`, which tracks whether all such data has a copy at another node.
 pub(super) struct Stores {
@@ -25,11 +25,8 @@ pub(super) struct Stores {
 }
 
 impl Stores {
-    pub(super) async fn open(
-        config: &Config,
-        nodes: &Arc<Nodes>,
-        capture: &Capture,
-    ) -> Result<Self> {
+    pub(super) async fn open(config: &Config, state: &State, capture: &Capture) -> Result<Self> {
+        let nodes = state.nodes();
         let settings = config
             .records
             .to_store(&config.storage, &config.limits, &config.failover)
@@ -39,7 +36,9 @@ impl Stores {
             webhook_journal: config.webhook_journal(),
         };
         let retention = settings.retention.stats();
-        let records = Records::start(settings, nodes, capture.clone())
+        let replication = Arc::clone(&state.replication);
+        let is_continued = move |call: &str| replication.copies().is_continued(call);
+        let records = Records::start(settings, nodes, capture.clone(), is_continued)
             .await
             .context("the store of call records")?;
         let tasks = TaskGroup::current();

@@ -211,6 +211,7 @@ impl Servers {
             StoreConfig::new(dir.path().join("records")),
             &nodes(),
             config.capture.clone(),
+            |_| false,
         )
         .await
         .expect("opens");

@@ -24,13 +24,24 @@ const RECALLED_CALLS: usize = 1_000;
 /// is aborted.
 ///
 /// Failover reports most of these calls itself. It cannot if it is off, or if a call ended just before the crash.
-pub(super) async fn close_abandoned_calls(peers: RecordPeers, max_outage: Duration) {
+pub(super) async fn close_abandoned_calls(
+    peers: RecordPeers,
+    max_outage: Duration,
+    is_continued: impl Fn(&str) -> bool,
+) {
     let store = peers.store();
-    let mut checks = interval_at(Instant::now() + FAILOVER_TIME, CHECK_INTERVAL);
+    let started = Instant::now();
+    let longest_failover = max_outage + FAILOVER_TIME;
+    let mut checks = interval_at(started + FAILOVER_TIME, CHECK_INTERVAL);
     checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         checks.tick().await;
-        let abandoned = store.abandoned(max_outage + FAILOVER_TIME).await;
+        let mut abandoned = store.abandoned(longest_failover).await;
+        // Between two attempts to take it over, a call is live at no node. If it got a record here, and later its end at
+        // another node, the statistics of both would count it.
+        if started.elapsed() < longest_failover {
+            abandoned.retain(|call| !is_continued(call.record.id.as_str()));
+        }
         if abandoned.is_empty() {
             continue;
         }

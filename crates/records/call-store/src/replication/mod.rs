@@ -57,7 +57,8 @@ pub struct Records {
 }
 
 impl Records {
-    /// Stores this node's calls from now on.
+    /// Stores this node's calls from now on. `is_continued` tells by a call's id whether failover has taken that call from
+    /// this node's last process, and will report its end.
     ///
     /// # Errors
     /// If a thread cannot be started.
@@ -65,6 +66,7 @@ impl Records {
         config: StoreConfig,
         nodes: &Arc<Nodes>,
         capture: Capture,
+        is_continued: impl Fn(&str) -> bool + Send + 'static,
     ) -> io::Result<Self> {
         let plane = nodes.plane();
         let here = nodes.here();
@@ -112,7 +114,7 @@ impl Records {
         );
         tasks.spawn(
             "closer of abandoned calls",
-            close_abandoned_calls(peers, config.max_outage),
+            close_abandoned_calls(peers, config.max_outage, is_continued),
         );
         Ok(Self {
             dir: config.dir,
