@@ -193,7 +193,8 @@ class Audit:
         error = ERROR_SECONDS
         if legs and end.call.get("answeredAt"):
             error = error_of(unix_time(end.call["answeredAt"]), legs[0].answered_at)
-        return unix_time(end.call["endedAt"]) - error
+        # The event that a killed process leaves for its successor has no end time.
+        return unix_time(end.call.get("endedAt", end.call["startedAt"])) - error
 
     def check_duration(self, leg, record, end):
         """A gateway may learn of an answer or a hang-up late, so the billed time is counted from its own answer."""
