@@ -119,6 +119,8 @@ struct EarlyDialog {
     dialog: Dialog,
     /// The RSeq that was acknowledged last.
     rseq: Option<u32>,
+    /// The transaction of the last PRACK.
+    prack: Option<ClientTx>,
 }
 
 impl Uac {
@@ -387,6 +389,12 @@ impl Uac {
             .is_some_and(|attempt| attempt.tx == tx)
     }
 
+    /// The position of the early dialog whose last PRACK is this transaction.
+    fn dialog_of_prack(&self, tx: ClientTx) -> Option<usize> {
+        let early = &self.attempt.as_ref()?.early;
+        early.iter().position(|one| one.prack == Some(tx))
+    }
+
     /// Handles a response to one of its requests.
     pub fn handle_response(
         &mut self,
@@ -396,7 +404,13 @@ impl Uac {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        if self.is_over || !self.is_current_attempt(tx) {
+        if self.is_over {
+            return;
+        }
+        if let Some(index) = self.dialog_of_prack(tx) {
+            return self.handle_prack_response(index, &message, endpoint, now);
+        }
+        if !self.is_current_attempt(tx) {
             return;
         }
         if let Some(attempt) = &mut self.attempt {
@@ -522,28 +536,69 @@ impl Uac {
                 .map(|dialog| dialog.with_refused_networks(endpoint.refused_networks()))
                 .map(|mut dialog| {
                     dialog.follow_hop_among(addresses(&self.tried, &self.targets));
-                    attempt.early.push(EarlyDialog { dialog, rseq: None });
+                    attempt.early.push(EarlyDialog {
+                        dialog,
+                        rseq: None,
+                        prack: None,
+                    });
                     attempt.early.len() - 1
                 }),
         };
         // Without a tag it cannot be acknowledged, but it still shows that the callee rings.
         if let Some(rseq) = required_rseq(&message).filter(|_| !tag.is_empty()) {
-            let Some(early) = index.and_then(|index| attempt.early.get_mut(index)) else {
-                return;
-            };
+            let Some(index) = index else { return };
+            let early = &mut attempt.early[index];
             // RFC 3262 §4: ignore retransmissions, and responses that arrive out of order.
             if early.rseq.is_some_and(|last| rseq != last.wrapping_add(1)) {
                 return;
             }
             early.rseq = Some(rseq);
-            let rack = format!("{rseq} {} INVITE", attempt.invite.sequence());
-            let (prack, to) = early.dialog.request(Method::Prack, &[("RAck", &rack)]);
-            let uri = prack.uri.clone();
-            let mut prack = prack.of(self.token);
-            add_credentials(self.digest.as_mut(), &mut prack, &uri);
-            endpoint.request(&prack, to, now);
+            // The callee has accepted the INVITE and every earlier PRACK, so this one may be challenged anew.
+            if let Some(digest) = &mut self.digest {
+                digest.accepted();
+            }
+            self.send_prack(index, endpoint, now);
         }
         self.events.push_back(UacEvent::Progress(message));
+    }
+
+    /// Acknowledges the last reliable response of the early dialog at this position.
+    fn send_prack(&mut self, index: usize, endpoint: &mut Endpoint, now: Instant) {
+        let Some(attempt) = &mut self.attempt else {
+            return;
+        };
+        let early = &mut attempt.early[index];
+        let Some(rseq) = early.rseq else { return };
+        let rack = format!("{rseq} {} INVITE", attempt.invite.sequence());
+        let (prack, to) = early.dialog.request(Method::Prack, &[("RAck", &rack)]);
+        let uri = prack.uri.clone();
+        let mut prack = prack.of(self.token);
+        add_credentials(self.digest.as_mut(), &mut prack, &uri);
+        early.prack = Some(endpoint.request(&prack, to, now));
+    }
+
+    /// Repeats a challenged PRACK with credentials (RFC 3262 §9). After any other failure the call rings on, and the callee
+    /// decides whether it rejects the INVITE (RFC 3262 §3).
+    fn handle_prack_response(
+        &mut self,
+        index: usize,
+        response: &Message,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) {
+        // On a copy, because a refusal forgets the realm, whose credentials the BYE may still need.
+        if matches!(response.status(), 401 | 407)
+            && let Some(mut digest) = self.digest.clone()
+            && digest.take_challenge(response, self.next_cnonce()).is_ok()
+        {
+            self.digest = Some(digest);
+            self.send_prack(index, endpoint, now);
+        }
+    }
+
+    fn next_cnonce(&mut self) -> u64 {
+        self.seed = self.seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        self.seed
     }
 
     fn handle_answer(
@@ -606,8 +661,7 @@ impl Uac {
     }
 
     fn handle_challenge(&mut self, message: Message, endpoint: &mut Endpoint, now: Instant) {
-        self.seed = self.seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let cnonce = self.seed;
+        let cnonce = self.next_cnonce();
         let outcome = match &mut self.digest {
             None => Err(DigestRefusal::NoLogin),
             Some(digest) => digest.take_challenge(&message, cnonce),

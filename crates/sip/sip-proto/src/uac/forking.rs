@@ -249,7 +249,8 @@ impl ForkingUac {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
-        if let Some(uac) = self.uacs().find(|uac| uac.is_current_attempt(tx)) {
+        let has_sent = |uac: &Uac| uac.is_current_attempt(tx) || uac.dialog_of_prack(tx).is_some();
+        if let Some(uac) = self.uacs().find(|uac| has_sent(uac)) {
             uac.handle_response(tx, message, flow, endpoint, now);
         }
     }

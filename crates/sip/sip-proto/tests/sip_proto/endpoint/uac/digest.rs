@@ -63,3 +63,44 @@ fn unanswerable_challenge_fails_call() {
     assert_eq!(bench.refusal(), (407, cause));
     assert_eq!(bench.invite.header("CSeq"), "3 INVITE");
 }
+
+/// The PRACK of a reliable 183.
+fn prack(bench: &mut Bench, rseq: u32) -> Sent {
+    let rseq = format!("RSeq: {rseq}");
+    bench
+        .receive(183, "b1", &["Require: 100rel", &rseq, CONTACT])
+        .remove(0)
+}
+
+#[test]
+fn challenged_prack_repeated_with_credentials() {
+    let mut bench = Bench::with(invitation(), policy(), vec![udp()]);
+    // More responses than one request may have challenges, each with a new nonce.
+    for rseq in 1..=6 {
+        let first = prack(&mut bench, rseq);
+        let sent = bench.receive_text(response_to(&first, 407, "", &[&challenge(rseq)]));
+        assert_eq!(methods(&sent), ["PRACK"]);
+        assert_eq!(sent[0].header("RAck"), format!("{rseq} 1 INVITE"));
+        assert_eq!(sent[0].header("CSeq"), format!("{} PRACK", 2 * rseq + 1));
+        let value = sent[0].header("Proxy-Authorization");
+        let credentials = Credentials::parse(value.as_bytes()).expect("credentials");
+        assert!(credentials.prove("trunk", "r", "secret", b"PRACK"));
+        assert_eq!(bench.receive_text(response_to(&sent[0], 200, "", &[])), []);
+    }
+    assert!(bench.answered.is_none() && bench.refused.is_empty());
+}
+
+#[test]
+fn call_outlives_unanswerable_challenge_of_prack() {
+    for (policy, repeats) in [(policy(), 2), (UacPolicy::default(), 0)] {
+        let mut bench = Bench::with(invitation(), policy, vec![udp()]);
+        let mut sent = vec![prack(&mut bench, 1)];
+        for nonce in 0..=repeats {
+            assert_eq!(methods(&sent), ["PRACK"]);
+            sent = bench.receive_text(response_to(&sent[0], 407, "", &[&challenge(nonce)]));
+        }
+        assert_eq!(sent, []);
+        bench.receive(200, "b1", &[CONTACT]);
+        assert!(bench.answered.is_some());
+    }
+}
