@@ -83,13 +83,30 @@ impl Phone {
 
     /// Accepts the next REFER, and reports that its target has answered (RFC 3515 §2.4.5).
     pub fn follow_refer(&self, cseq: u32) {
+        self.answer_refer("202 Accepted");
+        self.notify(cseq, 200);
+    }
+
+    /// Answers the next REFER with this status line, and returns its `Refer-To`.
+    pub fn answer_refer(&self, status: &str) -> String {
         let refer = self.expect("REFER", |message| {
             message.is_request() && message.method() == Method::Refer
         });
-        self.send(&response(&refer, "202 Accepted", "", ""));
-        let fields =
-            "Event: refer\r\nSubscription-State: terminated\r\nContent-Type: message/sipfrag\r\n";
-        self.send(&self.request("NOTIFY", cseq, fields, "SIP/2.0 200 OK\r\n"));
+        self.send(&response(&refer, status, "", ""));
+        String::from_utf8_lossy(refer.header_by_text(b"Refer-To").unwrap_or_default()).into_owned()
+    }
+
+    /// Reports this status of the call to the target of a REFER. A final one ends the subscription.
+    pub fn notify(&self, cseq: u32, status: u16) {
+        let state = if status < 200 { "active" } else { "terminated" };
+        let fields = format!(
+            "Event: refer\r\nSubscription-State: {state}\r\nContent-Type: message/sipfrag\r\n"
+        );
+        let line = format!(
+            "SIP/2.0 {status} {}\r\n",
+            tandem_sip_proto::reason_phrase(status)
+        );
+        self.send(&self.request("NOTIFY", cseq, &fields, &line));
     }
 
     /// Holds or resumes the call with a re-INVITE for this direction.

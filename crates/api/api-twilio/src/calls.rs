@@ -14,10 +14,12 @@ use tandem_api_base::{ApiError, Code, Handles};
 use tandem_api_calls::{CallFinder, CallService, is_page_token};
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{IdSuffix, PhoneNumber, ReasonCode, RoomName, TrunkId};
+use tandem_model::{
+    ACCOUNTS_TRUNK, IdSuffix, OutboundTrunk, PhoneNumber, ReasonCode, RoomName, TrunkId,
+};
 use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest, ScriptState};
 use tandem_rooms::Cluster;
-use tandem_twiml::{ScriptChange, ScriptError};
+use tandem_twiml::{Address, ScriptChange, ScriptError, is_same_server};
 
 use crate::call_filter::CallFilter;
 use crate::error::TwilioCode;
@@ -64,7 +66,37 @@ impl Calls {
         let mut request = from_wire::new_call(form)?;
         let from = request.sip_number.clone();
         let to = request.sip_call_to.clone();
-        request.sip_trunk_id = self.trunk_of(&PhoneNumber::new(&from), key)?.to_string();
+        let shown = PhoneNumber::new(&from);
+        match from_wire::callee(&to)? {
+            Address::Number(_) => request.sip_trunk_id = self.trunk_of(&shown, key)?.to_string(),
+            Address::Account(user) => {
+                request.sip_trunk_id = ACCOUNTS_TRUNK.to_owned();
+                request.sip_call_to = user.into();
+            }
+            Address::Sip {
+                user,
+                server,
+                headers,
+            } => {
+                let trunk = self.trunk_at(&server, &shown, key)?;
+                // Twilio takes any name for a call to an address, so applications need not send a number.
+                if !self.may_show(&trunk.id, &shown) {
+                    form.add_warning(
+                        "From is ignored, because the outbound trunk does not list it".to_owned(),
+                    );
+                    request.sip_number.clear();
+                }
+                request.sip_trunk_id = trunk.id.to_string();
+                request.sip_call_to = user.as_str().to_owned();
+                // The operator's fields win, as for `<Sip>`.
+                let own = &trunk.spec.headers.literal;
+                request.headers = headers
+                    .into_iter()
+                    .filter(|(name, _)| !own.keys().any(|one| one.eq_ignore_ascii_case(name)))
+                    .map(|(name, value)| (name.into(), value.into()))
+                    .collect();
+            }
+        }
         request.room_name = self.new_room_name();
         let placed = self.service.place_by(context, request, None).await?;
         Ok(CallResource::queued(
@@ -225,6 +257,38 @@ impl Calls {
             );
             TwilioCode::UnknownFrom.with_text(text)
         })
+    }
+
+    /// The outbound trunk with this address. No other server is called, so that the limits against fraud hold. Among several,
+    /// those that the API key is limited to come first, and then those that have the number `from`.
+    fn trunk_at(
+        &self,
+        server: &str,
+        from: &PhoneNumber,
+        key: &str,
+    ) -> Result<Arc<OutboundTrunk>, ApiError> {
+        let allowed = self.key_limits.of(key).trunks;
+        let catalog = self.plane.catalog();
+        let chosen = catalog
+            .outbound_trunks()
+            .chain(catalog.lent_trunks())
+            .filter(|trunk| is_same_server(server, &trunk.spec.address))
+            .min_by_key(|trunk| {
+                let is_listed = allowed.iter().any(|one| one == trunk.id.as_str());
+                (!is_listed, !self.may_show(&trunk.id, from))
+            });
+        chosen.cloned().ok_or_else(|| {
+            TwilioCode::CallNotAllowed
+                .with_text(format!("To has the server {server:.80?}, which is the address of no outbound trunk: create a trunk with that address"))
+                .with("reason", ReasonCode::NoOutboundTrunk.code())
+        })
+    }
+
+    fn may_show(&self, trunk: &TrunkId, from: &PhoneNumber) -> bool {
+        let catalog = self.plane.catalog();
+        catalog
+            .outbound_targets_of_number(from)
+            .any(|id| id == trunk)
     }
 
     /// A random name. Names are hashed to nodes, and `draw_local` repeats the draw until it has a name that no other

@@ -13,7 +13,7 @@ use tandem_model::{
 };
 use tandem_settings::write_duration;
 use tandem_twiml::{
-    Document, RecordingEvent, RecordingSource, RecordingSpec, StatusCallback, Target, Verb,
+    Address, Document, RecordingEvent, RecordingSource, RecordingSpec, StatusCallback, Target, Verb,
 };
 use tandem_wire::livekit::CreateSipParticipantRequest;
 
@@ -52,9 +52,10 @@ impl Instructions {
     }
 }
 
-/// The request for a new call, without its trunk and its room.
+/// The request for a new call, without its trunk and its room. `sip_call_to` is `To` as it was sent, for [`callee`].
 pub(crate) fn new_call(form: &mut Form) -> Result<CreateSipParticipantRequest, ApiError> {
-    let to = callee(form)?;
+    let missing = || TwilioCode::MissingTo.with_text("To is missing: send the number to call");
+    let to = form.take("To").ok_or_else(missing)?;
     let from = form.take("From").ok_or_else(|| {
         TwilioCode::MissingFrom.with_text("From is missing: send a number of an outbound trunk")
     })?;
@@ -149,15 +150,19 @@ fn machine_policy(form: &mut Form) -> Result<Option<MachinePolicy>, ApiError> {
     Ok(Some(policy))
 }
 
-fn callee(form: &mut Form) -> Result<String, ApiError> {
-    let missing = || TwilioCode::MissingTo.with_text("To is missing: send the number to call");
-    let to = form.take("To").ok_or_else(missing)?;
-    // Twilio also takes `sip:` and `client:` addresses, which the trunk would get as the user part of its URI.
+/// Reads `To`: a number or a `sip:` address.
+pub(crate) fn callee(to: &str) -> Result<Address, ApiError> {
+    // The trunk would get any other address as the user part of its URI.
     if to.contains([':', '@']) {
-        return Err(TwilioCode::InvalidTo.with_text("To is an address: send a phone number"));
+        return tandem_twiml::parse_address(to).map_err(|remedy| {
+            TwilioCode::InvalidTo.with_text(format!(
+                "To is not a SIP address that can be called: {remedy}"
+            ))
+        });
     }
-    match PhoneNumber::new(&to).check() {
-        Ok(()) => Ok(to),
+    let number = PhoneNumber::new(to);
+    match number.check() {
+        Ok(()) => Ok(Address::Number(number)),
         Err(error) => {
             Err(TwilioCode::InvalidTo.with_text(format!("To is not a phone number: {error}")))
         }
@@ -308,11 +313,17 @@ mod tests {
     }
 
     #[test]
+    fn wrong_callees() {
+        for to in ["+493O", "client:anna", "a@b", "sip:b", "sip:a@b?Route=c"] {
+            let error = callee(to).expect_err(to);
+            assert_eq!(error.meta["twilio_code"], "21211", "{to}");
+        }
+    }
+
+    #[test]
     fn codes_of_wrong_calls() {
         for (body, code) in [
             ("From=1&Url=http://a.test", "21201"),
-            ("To=sip:a@b&From=1&Url=http://a.test", "21211"),
-            ("To=client:anna&From=1&Url=http://a.test", "21211"),
             ("To=2&Url=http://a.test", "21213"),
             ("To=2&From=1", "21205"),
             ("To=2&From=1&Url=ftp://a.test", "21205"),

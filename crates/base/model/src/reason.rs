@@ -365,6 +365,8 @@ reasons! {
     PhoneFailed = "phone-failed", Nobody, "The registered phone could not take the call, and responded with an error.", "Read the SIP status, and check the phone. Some phones respond so while they restart, or when they must not be disturbed.";
     /// The bot of a media stream has sent only messages that mean nothing in the stream's format.
     StreamUnknownMessages = "stream-unknown-messages", Application, "The bot of a media stream has sent only messages that mean nothing in the stream's format, so the caller has heard nothing.", "Check that the bot uses the stream's format. In Twilio's, audio has the event media.";
+    /// The transfer of a Refer verb was not allowed, was rejected, or did not reach its target.
+    ReferFailed = "refer-failed", Nobody, "The transfer of a Refer verb was not allowed, was rejected, or did not reach its target.", "Look at the transfers and the other notices in the call's record. After 403, 405, 501 or 603, allow REFER at the PBX or the carrier, or use a Dial verb.";
 }
 
 impl ReasonCode {

@@ -34,4 +34,6 @@ pub use referral::{Referral, ReferralStep};
 pub use replaces::{NotReplaced, ReplacesTarget};
 pub use resumption::{Resumption, ResumptionStep};
 pub use tandem_model::CallStatus;
-pub use transfer::{Transfer, TransferInput, TransferOutcome, TransferOutput, TransferProgress};
+pub use transfer::{
+    Transfer, TransferInput, TransferOutcome, TransferOutput, TransferProgress, TransferStatuses,
+};

@@ -1,7 +1,7 @@
 //! The sender's side of a REFER, with which we transfer a peer.
 //!
-//! An API client asks for the transfer, and waits for its outcome as a *requester*. The peer accepts the REFER, calls
-//! the target itself, and reports its progress by NOTIFY.
+//! An API client or the TwiML of the call asks for the transfer, and waits for its outcome as a *requester*. The peer
+//! accepts the REFER, calls the target itself, and reports its progress by NOTIFY.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -20,6 +20,7 @@ pub struct Transfer<R> {
     target: Box<str>,
     requesters: Vec<R>,
     is_repeated: bool,
+    statuses: TransferStatuses,
     reported: Option<TransferProgress>,
     outputs: VecDeque<TransferOutput<R>>,
 }
@@ -35,6 +36,15 @@ enum State {
         hangs_up_at: Instant,
     },
     Over,
+}
+
+/// The statuses that the peer has sent for a transfer. A repeated REFER begins without any.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct TransferStatuses {
+    /// The final status of the REFER.
+    pub refer: Option<u16>,
+    /// The status in the last NOTIFY.
+    pub notify: Option<u16>,
 }
 
 /// An event of a transfer.
@@ -87,8 +97,11 @@ pub enum TransferProgress {
 pub enum TransferOutcome {
     /// The target answered.
     Completed,
-    /// The call ended after the peer had accepted the REFER. Many peers report success this way.
+    /// The call ended after the peer had accepted the REFER, and the target was not ringing. Many peers report success
+    /// this way.
     CallEnded,
+    /// The call ended while the last NOTIFY said 18x. Such a peer would have reported an answer too.
+    Abandoned,
     /// The call ended before the peer accepted the REFER.
     CallGone,
     /// The peer rejected the REFER, or its call to the target failed.
@@ -118,9 +131,26 @@ impl<R> Transfer<R> {
             target,
             requesters: vec![requester],
             is_repeated: false,
+            statuses: TransferStatuses::default(),
             reported: None,
             outputs: VecDeque::new(),
         }
+    }
+
+    /// Goes on with a new transfer whose REFER another process has sent, and the peer has accepted. That process has
+    /// reported the progress so far.
+    pub fn resume(&mut self, statuses: TransferStatuses) {
+        if let State::Pending { is_accepted, .. } = &mut self.state {
+            *is_accepted = true;
+        }
+        self.statuses = statuses;
+        self.reported = statuses.notify.map(TransferProgress::from_status);
+    }
+
+    /// They stay as they are once the outcome is known.
+    #[must_use]
+    pub fn statuses(&self) -> TransferStatuses {
+        self.statuses
     }
 
     /// Lets another request for the same target share the outcome. A requester that joins after
@@ -156,6 +186,12 @@ impl<R> Transfer<R> {
             return;
         };
         match input {
+            TransferInput::Response(status, _) => self.statuses.refer = Some(status),
+            TransferInput::Notify { status, .. } => self.statuses.notify = Some(status),
+            TransferInput::Repeated => self.statuses = TransferStatuses::default(),
+            TransferInput::Unanswered => {}
+        }
+        match input {
             TransferInput::Response(200..=299, _) => {
                 *is_accepted = true;
                 self.report(TransferProgress::Accepted);
@@ -170,10 +206,7 @@ impl<R> Transfer<R> {
                 is_last,
                 ..
             } => {
-                self.report(match status {
-                    180 | 183 => TransferProgress::Ringing,
-                    _ => TransferProgress::Trying,
-                });
+                self.report(TransferProgress::from_status(status));
                 if is_last {
                     self.finish(TransferOutcome::Unsubscribed, State::Over);
                 }
@@ -238,6 +271,9 @@ impl<R> Transfer<R> {
     #[must_use]
     pub fn end(self) -> Option<(TransferOutcome, Vec<R>)> {
         let outcome = match self.state {
+            State::Pending { .. } if matches!(self.statuses.notify, Some(180..=189)) => {
+                TransferOutcome::Abandoned
+            }
             State::Pending { is_accepted, .. } if is_accepted => TransferOutcome::CallEnded,
             State::Pending { .. } => TransferOutcome::CallGone,
             State::Completed { .. } | State::Over => return None,
@@ -256,6 +292,16 @@ impl<R> Transfer<R> {
         self.state = next;
         let finish = TransferOutput::Finish(outcome, std::mem::take(&mut self.requesters));
         self.outputs.extend([TransferOutput::StopRingback, finish]);
+    }
+}
+
+impl TransferProgress {
+    /// The step that a NOTIFY with this provisional status reports.
+    fn from_status(status: u16) -> Self {
+        match status {
+            180 | 183 => Self::Ringing,
+            _ => Self::Trying,
+        }
     }
 }
 

@@ -167,6 +167,7 @@ pub(crate) fn placed(placed: wire::Placed) -> Option<PlacedCall> {
     Some(PlacedCall {
         participant: ParticipantSid::try_new(placed.participant_id).ok()?,
         sip_call_id: placed.sip_call_id_header.into(),
+        custom_fields: placed.custom_fields.into(),
     })
 }
 
@@ -181,6 +182,8 @@ pub(crate) fn failed(why: wire::Failed) -> CallFailed {
         sip_phrase: why.sip_phrase.into(),
         forward_to: Some(why.forward_to.into_boxed_str()).filter(|target| !target.is_empty()),
         reason: reason(&why.reason),
+        sip_call_id: None,
+        custom_fields: why.custom_fields.into(),
     }
 }
 

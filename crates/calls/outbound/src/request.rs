@@ -199,6 +199,9 @@ pub struct PlacedCall {
     pub participant: ParticipantSid,
     /// The `Call-ID` header of the INVITE.
     pub sip_call_id: Box<str>,
+    /// The `X-` and `User-to-User` fields of the answer that applications may see, as lines `name:value`. Empty unless the
+    /// call is a branch that has been connected.
+    pub custom_fields: Box<str>,
 }
 
 /// A call that ended before the answer.
@@ -213,6 +216,10 @@ pub struct CallFailed {
     pub reason: ReasonCode,
     /// The user or number to which a phone has forwarded the call with a 3xx.
     pub forward_to: Option<Box<str>>,
+    /// The `Call-ID` header of the INVITE. Only the failure of a ring has it.
+    pub sip_call_id: Option<Box<str>>,
+    /// The fields of the refusal, as in [`PlacedCall::custom_fields`].
+    pub custom_fields: Box<str>,
 }
 
 /// The error of a gateway that does not take a call. No INVITE was sent or will be sent, so another gateway may be
@@ -242,8 +249,7 @@ impl CallFailed {
         Self {
             sip_status: Some(480),
             sip_phrase: "Temporarily Unavailable".into(),
-            reason,
-            forward_to: None,
+            ..Self::without_status(reason)
         }
     }
 
@@ -255,6 +261,8 @@ impl CallFailed {
             sip_phrase: "".into(),
             reason,
             forward_to: None,
+            sip_call_id: None,
+            custom_fields: "".into(),
         }
     }
 }

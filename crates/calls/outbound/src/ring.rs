@@ -158,6 +158,10 @@ impl<'a> Ring<'a> {
                     result: Ok(ringing),
                 } => ForkInput::Placed(self.await_outcome(id, is_lead && is_ringing, ringing)),
                 Event::Outcome(branch, Ok(())) => ForkInput::Answered(branch),
+                Event::Outcome(branch, Err(PlaceError::Failed(mut failed))) => {
+                    failed.sip_call_id = Some(branch.call.sip_call_id);
+                    ForkInput::Failed(failed.reason, failed.into())
+                }
                 Event::Placed {
                     result: Err(error), ..
                 }

@@ -158,6 +158,7 @@ pub(crate) fn placed(call: &PlacedCall) -> wire::Placed {
     wire::Placed {
         participant_id: call.participant.to_string(),
         sip_call_id_header: call.sip_call_id.to_string(),
+        custom_fields: call.custom_fields.to_string(),
     }
 }
 
@@ -172,6 +173,7 @@ pub(crate) fn failed(why: &CallFailed) -> wire::Failed {
     wire::Failed {
         sip_status: why.sip_status.map(u32::from),
         sip_phrase: why.sip_phrase.to_string(),
+        custom_fields: why.custom_fields.to_string(),
         forward_to: why.forward_to.as_deref().unwrap_or_default().to_owned(),
         reason: why.reason.code().to_owned(),
     }

@@ -27,7 +27,7 @@ pub struct TransferRequest {
 pub enum Transferred {
     /// The transfer target answered.
     Completed,
-    /// The peer accepted the REFER and hung up.
+    /// The peer accepted the REFER, and hung up without a report that the target was ringing.
     CallEnded,
 }
 
@@ -46,6 +46,9 @@ pub enum TransferError {
     /// The call ended before the peer accepted the REFER.
     #[error("can't transfer hung up call")]
     CallGone,
+    /// The call ended while the transfer target was ringing.
+    #[error("the call ended while the transfer target was ringing")]
+    Abandoned,
     /// The peer rejected the REFER, or did not reach the transfer target.
     #[error("call transfer failed: sip status: {status}: {phrase}")]
     Status {

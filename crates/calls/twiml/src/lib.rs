@@ -7,6 +7,7 @@ mod conversation;
 mod cookies;
 mod listening;
 mod parse;
+mod refer;
 mod request;
 mod retry;
 mod script;
@@ -22,8 +23,10 @@ pub use conversation::{
 pub use cookies::Cookies;
 pub use listening::{ListenEvent, ListenSpec};
 pub use parse::{
-    Document, InvalidTwiml, MAX_DOCUMENT_LEN, Skipped, check_inline, parse, parse_saved, resolve,
+    Document, InvalidTwiml, MAX_DOCUMENT_LEN, Skipped, check_inline, parse, parse_address,
+    parse_saved, resolve,
 };
+pub use refer::{ReferOutcome, ReferStatuses};
 pub use request::{SIGNATURE_HEADER, basic_authorization, form, signature};
 pub use retry::{RequestFailure, RetryPolicy};
 pub use script::{
@@ -34,7 +37,7 @@ pub use status::{end_status, rfc2822};
 pub use tandem_ssml::SpokenText;
 pub use verb::{
     Address, Callee, Conference, Cue, Dial, DialAnswer, DialOptions, Gather, Play, Prompt, Record,
-    RecordingEvent, RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb,
-    WaitAudio,
+    RecordingEvent, RecordingSource, RecordingSpec, Refer, SipResponse, SpeechInput,
+    StatusCallback, Target, Verb, WaitAudio, is_same_server,
 };
 pub use write::{write, write_saved};

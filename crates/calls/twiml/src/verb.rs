@@ -8,7 +8,7 @@ use tandem_model::{
 };
 use tandem_ssml::SpokenText;
 
-use crate::{Conversation, ListenSpec};
+use crate::{Conversation, ListenSpec, ReferStatuses};
 
 /// One instruction of a document.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -47,6 +47,8 @@ pub enum Verb {
     Dial(Box<Dial>),
     /// `<Dial><Conference>`: the next verb waits until the caller has left the conference.
     Conference(Box<Conference>),
+    /// `<Refer>`: the peer is asked to call another party itself. The next verb runs only if that fails.
+    Refer(Box<Refer>),
     /// `<Pause>`. It does not answer a ringing call.
     Pause(Duration),
     /// `<Reject reason="busy">` is 486, and every other `<Reject>` 603.
@@ -232,6 +234,19 @@ pub struct Dial {
     pub options: DialOptions,
     /// `None` until a callee has answered. A saved `<Dial>` that has it calls nobody again.
     pub answer: Option<DialAnswer>,
+    /// `None` until a callee has answered, or all have failed.
+    pub response: Option<Box<SipResponse>>,
+}
+
+/// The final response that has decided a `<Dial>`, for Twilio's fields `DialSip…`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SipResponse {
+    /// The `Call-ID` of the call to the callee.
+    pub sip_call_id: Box<str>,
+    /// `None` if the call has ended without one.
+    pub status: Option<u16>,
+    /// Its `X-` and `User-to-User` fields, as lines `name:value`.
+    pub custom_fields: Box<str>,
 }
 
 /// The callee that has answered a `<Dial>`.
@@ -271,9 +286,20 @@ pub enum Address {
         user: PhoneNumber,
         /// The host, with its port if the URI has one.
         server: Box<str>,
-        /// The `X-` fields of the URI's query.
+        /// The `X-` and `User-to-User` fields of the URI's query.
         headers: Vec<(Box<str>, Box<str>)>,
     },
+}
+
+/// The settings of `<Refer>`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Refer {
+    /// A `sip`, `sips` or `tel` URI of printable ASCII, without angle brackets. The first two may have header fields.
+    pub uri: Box<str>,
+    /// Is told the outcome. After a failure, its document replaces the remaining verbs.
+    pub action: Option<Target>,
+    /// Empty until the verb runs. A saved `<Refer>` that [is accepted](ReferStatuses::is_accepted) sends no second REFER.
+    pub statuses: ReferStatuses,
 }
 
 /// The settings of `<Dial><Conference>`.
@@ -349,6 +375,7 @@ impl Verb {
             Self::Record(_) => "<Record>",
             Self::Dial(_) => "<Dial>",
             Self::Conference(_) => "<Conference>",
+            Self::Refer(_) => "<Refer>",
             Self::Pause(_) => "<Pause>",
             Self::Reject(_) => "<Reject>",
             Self::Hangup => "<Hangup>",
@@ -378,6 +405,7 @@ impl Verb {
                 | Self::Gather(_)
                 | Self::Record(_)
                 | Self::Conference(_)
+                | Self::Refer(_)
         )
     }
 
@@ -439,6 +467,26 @@ impl Dial {
     pub fn is_screened(&self) -> bool {
         self.callees.iter().any(|callee| callee.screening.is_some())
     }
+}
+
+impl Refer {
+    /// The value of `Refer-To`. Without brackets, the parameters of a SIP URI would be those of the field (RFC 3261 §20).
+    #[must_use]
+    pub fn refer_to(&self) -> String {
+        if self.uri.starts_with("tel:") {
+            self.uri.to_string()
+        } else {
+            format!("<{}>", self.uri)
+        }
+    }
+}
+
+/// Whether the server of an [`Address::Sip`] is the address of a trunk. Either may leave out the port 5060.
+#[must_use]
+pub fn is_same_server(server: &str, trunk_address: &str) -> bool {
+    server
+        .trim_end_matches(":5060")
+        .eq_ignore_ascii_case(trunk_address.trim_end_matches(":5060"))
 }
 
 impl RecordingSpec {

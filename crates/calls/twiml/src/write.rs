@@ -14,8 +14,8 @@ use tandem_ssml::Segment;
 use crate::url_table::UrlTable;
 use crate::{
     Address, Callee, Conference, Conversation, Dial, DialOptions, Gather, Play, Prompt, Record,
-    RecordingEvent, RecordingSource, RecordingSpec, SpeechInput, StatusCallback, Target, Verb,
-    WaitAudio,
+    RecordingEvent, RecordingSource, RecordingSpec, Refer, SpeechInput, StatusCallback, Target,
+    Verb, WaitAudio,
 };
 
 /// A document with these verbs. All its URLs are absolute.
@@ -71,6 +71,7 @@ fn verb(verb: &Verb, urls: &mut UrlTable) -> String {
         Verb::Record(settings) => record(settings, urls),
         Verb::Dial(settings) => dial(settings, urls),
         Verb::Conference(settings) => conference(settings, urls),
+        Verb::Refer(settings) => refer(settings, urls),
         Verb::Pause(length) => Tag::new("Pause").with_seconds("length", *length).empty(),
         Verb::Reject(486) => Tag::new("Reject").with("reason", "busy").empty(),
         Verb::Reject(_) => Tag::new("Reject").empty(),
@@ -263,14 +264,34 @@ fn sides(spec: &RecordingSpec) -> &'static str {
     }
 }
 
+fn refer(refer: &Refer, urls: &mut UrlTable) -> String {
+    Tag::new("Refer")
+        .with_action(refer.action.as_ref(), urls)
+        .with_optional("referStatus", refer.statuses.refer)
+        .with_optional("notifyStatus", refer.statuses.notify)
+        .around(&Tag::new("Sip").around_text(&refer.uri))
+}
+
 fn dial(dial: &Dial, urls: &mut UrlTable) -> String {
     let answer = dial.answer.as_ref();
+    let response = dial.response.as_deref();
+    // The callee has chosen these texts, and XML cannot carry every character.
+    let encoded = |text| utf8_percent_encode(text, NON_ALPHANUMERIC);
     dial_tag(&dial.options, urls)
         .with_seconds("timeout", dial.timeout)
         .with("sequential", dial.is_sequential)
         .with_optional("callerId", dial.caller_id.as_ref().map(PhoneNumber::as_str))
         .with_optional("answeredBy", answer.map(|answer| &answer.call))
         .with_optional("answeredAt", answer.map(|answer| answer.at.unix_nanos))
+        .with_optional(
+            "sipCallId",
+            response.map(|response| encoded(&response.sip_call_id)),
+        )
+        .with_optional("sipStatus", response.and_then(|response| response.status))
+        .with_optional(
+            "sipFields",
+            response.map(|response| encoded(&response.custom_fields)),
+        )
         .around(&String::from_iter(
             dial.callees.iter().map(|one| callee(one, urls)),
         ))

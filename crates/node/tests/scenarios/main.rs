@@ -82,6 +82,7 @@ mod trunkless;
 mod twilio;
 mod twiml;
 mod twiml_menus;
+mod twiml_sip;
 mod unusual;
 mod upgrades;
 mod vault;

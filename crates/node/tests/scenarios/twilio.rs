@@ -186,7 +186,48 @@ fn impossible_transfer_leaves_the_call_as_it_is() {
         update("<Dial><Sip>sip:a@pbx.test</Sip></Dial>"),
         "400 20001"
     );
+    assert_eq!(
+        update("<Refer><Sip>tel:+19005550100</Sip></Refer>"),
+        "400 21215"
+    );
     expect_echo(&mut anna);
+}
+
+#[test]
+fn sip_address_is_called_only_at_an_outbound_trunk() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let client = Client::of(node.http);
+    let carrier = Carrier::new();
+    create_trunk(&node, &carrier);
+    let at_trunk = |user| {
+        format!(
+            "sip:{user}@{}?User-to-User=0a%3Bencoding%3Dhex",
+            carrier.address()
+        )
+    };
+
+    assert_eq!(
+        outcome(client.create("sip:desk@pbx.test", &[])),
+        "400 21215"
+    );
+    assert_eq!(
+        outcome(client.create(&at_trunk("+19005550100"), &[])),
+        "400 21215"
+    );
+    assert_eq!(
+        outcome(client.create(&at_trunk("desk"), &[("From", "bot")])),
+        "201 queued"
+    );
+
+    let invite = carrier.refuse("486 Busy", "");
+    for part in [
+        "INVITE sip:desk@",
+        "\r\nUser-to-User: 0a;encoding=hex\r\n",
+        &format!("<sip:{OWN}@"),
+    ] {
+        assert!(invite.contains(part), "{invite}");
+    }
 }
 
 #[test]

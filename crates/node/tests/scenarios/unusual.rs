@@ -336,7 +336,7 @@ fn refer_outcomes() {
     let completed = Ok("STR_COMPLETED");
     let unsubscribed = Err((412, "STR_SUBSCRIPTION_TERMINATED"));
     let callee = ScriptedAgent::new();
-    let cases: [Case<'_>; 10] = [
+    let cases: [Case<'_>; 11] = [
         (&[Notify("SIP/2.0 200 OK", over), Answer(202)], completed),
         (&[Answer(200), Notify("sip/2.0 200", active)], completed),
         (
@@ -352,6 +352,14 @@ fn refer_outcomes() {
             Ok("STR_CALL_ENDED"),
         ),
         (&[Answer(202), HangUp], Ok("STR_CALL_ENDED")),
+        (
+            &[
+                Answer(202),
+                Notify("SIP/2.0 180 Ringing\r\n", active),
+                HangUp,
+            ],
+            Err((200, "STR_CALL_ENDED")),
+        ),
         (&[HangUp], Err((412, ""))),
         (&[Answer(202), Notify(trying, over)], unsubscribed),
         (&[Answer(202), Notify("", over)], unsubscribed),
@@ -385,7 +393,10 @@ fn refer_outcomes() {
             asking.join().expect("it answers")
         });
         let outcome = match status {
-            200 => Ok(answer["reason"].as_str().unwrap_or_default()),
+            200 if answer["status"] == "STS_TRANSFER_SUCCESSFUL" => {
+                Ok(answer["reason"].as_str().unwrap_or_default())
+            }
+            200 => Err((200, answer["reason"].as_str().unwrap_or_default())),
             status => Err((
                 status,
                 answer["meta"]["sip_transfer_reason"]

@@ -173,10 +173,9 @@ mod tests {
 
     fn failed(status: u16, phrase: &str, reason: ReasonCode) -> ApiError {
         failed_call(&CallFailed {
-            forward_to: None,
             sip_status: Some(status),
             sip_phrase: phrase.into(),
-            reason,
+            ..CallFailed::without_status(reason)
         })
     }
 

@@ -82,6 +82,7 @@ impl CallService {
         };
         match self.gateway.transfer_call(transfer).await {
             Ok(done) => Ok(response(done).into()),
+            Err(TransferError::Abandoned) => Ok(abandoned().into()),
             // The call is at another gateway, which need not be the node of its room.
             Err(TransferError::UnknownCall) => {
                 let unknown = failed(&TransferError::UnknownCall);
@@ -197,6 +198,14 @@ fn response(done: Transferred) -> Response {
     }
 }
 
+/// A response and no error, as from LiveKit: the requester has made no mistake, and has no caller left to serve.
+fn abandoned() -> Response {
+    Response {
+        status: wire::SipTransferStatus::StsTransferFailed.into(),
+        ..response(Transferred::CallEnded)
+    }
+}
+
 fn transfer_id() -> String {
     format!("STR{}", IdSuffix::from_random(rand::random()).as_str())
 }
@@ -212,7 +221,9 @@ fn failed(error: &TransferError) -> ApiError {
             });
         }
         TransferError::Elsewhere => (Code::InvalidArgument, None),
-        TransferError::NotEstablished | TransferError::CallGone => (Code::FailedPrecondition, None),
+        TransferError::NotEstablished | TransferError::CallGone | TransferError::Abandoned => {
+            (Code::FailedPrecondition, None)
+        }
         TransferError::Status { status, .. } => (code_of_status(*status), Some("STR_REJECTED")),
         TransferError::Unsubscribed => (
             Code::FailedPrecondition,

@@ -178,9 +178,14 @@ impl Calls {
         // LiveKit's method needs a grant for the call's room, which VideoSDK's tokens cannot name.
         let mut context = request.context.clone();
         context.caller = context.caller.with_room_admin(room.as_str());
-        self.calls
+        let answer = self
+            .calls
             .transfer_sip_participant(&context, transfer)
             .await?;
+        if answer.message.status() == wire::SipTransferStatus::StsTransferFailed {
+            let text = "the call ended while the transfer target was ringing";
+            return Err(ApiError::new(Code::FailedPrecondition, text));
+        }
         Ok(Answer::from(CallAnswer {
             message: Some("Call transferred successfully"),
             data: self

@@ -668,6 +668,9 @@ pub struct Placed {
     pub participant_id: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub sip_call_id_header: ::prost::alloc::string::String,
+    /// The X- and User-to-User fields of the callee's answer, as lines `name:value`. Only in the reply that connects a branch.
+    #[prost(string, tag = "120")]
+    pub custom_fields: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Answered {}
@@ -685,6 +688,9 @@ pub struct Failed {
     /// The user or number to which a phone has forwarded the call. Empty for none.
     #[prost(string, tag = "105")]
     pub forward_to: ::prost::alloc::string::String,
+    /// The X- and User-to-User fields of the callee's refusal, as lines `name:value`.
+    #[prost(string, tag = "120")]
+    pub custom_fields: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HasPlacedRequest {

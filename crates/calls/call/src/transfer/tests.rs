@@ -1,4 +1,4 @@
-use super::TransferOutcome::{CallEnded, CallGone, Completed, TimedOut, Unsubscribed};
+use super::TransferOutcome::{Abandoned, CallEnded, CallGone, Completed, TimedOut, Unsubscribed};
 use super::TransferOutput::{Finish, Hangup, Progress, StopRingback};
 use super::*;
 
@@ -48,6 +48,36 @@ fn hangup_is_a_success_only_after_the_acceptance() {
     ] {
         let (transfer, _) = after(&inputs);
         assert_eq!(transfer.end(), Some((outcome, vec![0])), "{inputs:?}");
+    }
+}
+
+#[test]
+fn hangup_while_the_target_rings_is_a_failure() {
+    for (inputs, outcome) in [
+        (vec![response(202), notify(180)], Abandoned),
+        (vec![response(202), notify(100), notify(182)], Abandoned),
+        (vec![notify(183), response(202)], Abandoned),
+        (vec![notify(180)], Abandoned),
+        (vec![response(202), notify(180), notify(100)], CallEnded),
+        (
+            vec![notify(180), TransferInput::Repeated, response(202)],
+            CallEnded,
+        ),
+    ] {
+        let (transfer, _) = after(&inputs);
+        assert_eq!(transfer.end(), Some((outcome, vec![0])), "{inputs:?}");
+    }
+}
+
+#[test]
+fn resumed_transfer_keeps_its_progress() {
+    for (status, outcome) in [(100, CallEnded), (180, Abandoned)] {
+        let (former, _) = after(&[response(202), notify(status)]);
+        let (mut transfer, now) = after(&[]);
+        transfer.resume(former.statuses());
+        transfer.handle_input(notify(status), now);
+        assert_eq!(outputs(&mut transfer), []);
+        assert_eq!(transfer.end(), Some((outcome, vec![0])));
     }
 }
 

@@ -83,6 +83,7 @@ impl LiveCall {
             return;
         }
         failover::advance(self, cx);
+        self.follow_refer(cx);
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
             if let Some(output) = fence::next_output(self, cx) {
@@ -113,6 +114,7 @@ impl LiveCall {
         match action {
             Action::Dial(dial) => return ringing::dial::begin(self, &dial, cx),
             Action::CancelDial => return Some(ringing::dial::leave(self, cx)),
+            Action::Refer(refer) => self.refer(&refer, cx),
             Action::Ringback(rings) => ringing::dial::set_ringback(&self.media, rings, cx.services),
             Action::JoinConference(name, role) => conference::join(self, &name, role, cx),
             Action::LeaveConference => conference::leave(self, cx),
@@ -274,8 +276,11 @@ impl LiveCall {
                 self.media.start_answered(cx.services);
                 early_media::end(&mut self.sip(), cx.services);
                 self.remember_answer(cx.now, cx.services);
-                cx.ringing
-                    .report_connected(self.profile(), self.participant.id().cloned());
+                cx.ringing.report_connected(
+                    self.profile(),
+                    self.participant.id().cloned(),
+                    cx.services,
+                );
             }
             Output::SendDtmf => {
                 if let Side::Outbound(outbound) = &self.side {

@@ -151,7 +151,7 @@ parts! {
         hold_music: hold_music::HoldMusic,
         announcement: room::announcement::Announcement,
         agent: agent::AgentMonitor,
-        /// The last transfer of the peer, requested by an API client.
+        /// The last transfer of the peer, requested by an API client or a `<Refer>`.
         transfer: transfer::refer_out::OutgoingTransfer,
         session: SessionRefresh,
         info_keys: media::info_keys::InfoKeys,

@@ -257,6 +257,7 @@ impl Originator {
             call: PlacedCall {
                 participant,
                 sip_call_id: record.sip_call_id,
+                custom_fields: "".into(),
             },
             answer: std::future::ready(Ok(())).boxed(),
         })
@@ -344,6 +345,7 @@ impl Originator {
             call: PlacedCall {
                 participant,
                 sip_call_id: placed.sip_call_id,
+                custom_fields: "".into(),
             },
             answer: answered
                 .map(|result| {

@@ -5,9 +5,14 @@ use tandem_model::{AssertedAttribute, Attributes, CallId, HeaderRules, attribute
 use tandem_sip_proto::Message;
 
 use super::dialog_tags::DialogTags;
+use super::remote_headers::RemoteHeaders;
 
 /// The beginning of every branch (RFC 3261 §8.1.1.7). The rest lets its reader cancel a request, or forge a response.
 const BRANCH: &str = "branch=z9hG4bK";
+/// The field for the data of contact centres (RFC 7433).
+const USER_TO_USER: &str = "User-to-User";
+/// The most bytes of a callee's fields that reach its caller's gateway, and the copies of that call.
+const MAX_CUSTOM_LINES_LEN: usize = 2_048;
 
 /// The filter for the messages of one peer.
 pub(crate) struct HeaderFilter<'a> {
@@ -65,6 +70,38 @@ impl<'a> HeaderFilter<'a> {
     pub(crate) fn shown(&self, name: &str, value: &str) -> Option<String> {
         let is_hidden = self.hides(name.as_bytes(), value.as_bytes());
         (!is_hidden).then(|| self.without_secrets(value))
+    }
+
+    /// The `X-` and `User-to-User` fields that applications may see. The latter always has this spelling, because applications
+    /// look it up by name, and peers also write `User-To-User`.
+    pub(crate) fn custom_fields(
+        &self,
+        headers: &RemoteHeaders,
+    ) -> impl Iterator<Item = (String, String)> {
+        headers
+            .to_map(false)
+            .into_iter()
+            .filter_map(|(name, value)| {
+                let name = if name.eq_ignore_ascii_case(USER_TO_USER) {
+                    USER_TO_USER.to_owned()
+                } else {
+                    Some(name).filter(|name| name.starts_with("X-") || name.starts_with("x-"))?
+                };
+                let value = self.shown(&name, &value)?;
+                Some((name, value))
+            })
+    }
+
+    /// [`Self::custom_fields`] as lines `name:value`. A field that would exceed [`MAX_CUSTOM_LINES_LEN`] is left out.
+    pub(crate) fn custom_lines(&self, headers: &RemoteHeaders) -> Box<str> {
+        let mut lines = String::new();
+        for (name, value) in self.custom_fields(headers) {
+            let line = format!("{name}:{value}\n");
+            if lines.len() + line.len() <= MAX_CUSTOM_LINES_LEN {
+                lines += &line;
+            }
+        }
+        lines.into()
     }
 
     /// Whether an attribute that was made from a header field shows a hidden number.

@@ -39,10 +39,9 @@ pub(crate) fn failed(refused: &Refused, call: RefusedCall) -> CallFailed {
         RefusedBy::BrokenAnswer => ReasonCode::ProtocolError,
     };
     CallFailed {
-        forward_to: None,
         sip_status: refused.message.as_ref().map(Message::status),
         sip_phrase: refused.message.as_ref().map(text).unwrap_or_default(),
-        reason,
+        ..CallFailed::without_status(reason)
     }
 }
 

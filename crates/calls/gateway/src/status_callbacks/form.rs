@@ -39,6 +39,10 @@ pub(super) fn request(
     ];
     fields.extend(parties(record, policy));
     fields.extend(optional_fields(record));
+    // Some peers build their Call-ID from the number.
+    if !record.details.is_number_hidden {
+        fields.push(field("SipCallId", &record.sip_call_id));
+    }
     fields.extend(
         policy
             .parent

@@ -159,16 +159,8 @@ pub(crate) fn admit_transfer(
     carrier: Option<&OperatorCarrier>,
     transfer: &TransferRequest,
 ) -> Result<(), Denied> {
-    let checked = policy
-        .check_project()
-        .and_then(|()| policy.check_trunk())
-        .and_then(|()| {
-            let destination = policy.check_address(transfer.to.as_bytes())?;
-            let mut budgets = policy.budgets();
-            if let Some(carrier) = carrier {
-                let catalog = services.plane.catalog_of(transfer.call.project());
-                budgets.extend(carrier.check_transfer(policy, transfer, &catalog)?);
-            }
+    let checked = check_transfer(services, policy, carrier, transfer).and_then(
+        |(destination, mut budgets)| {
             for budget in &mut budgets {
                 // The new call takes the place of the transferred one.
                 budget.quota.concurrent_calls = 0;
@@ -178,8 +170,27 @@ pub(crate) fn admit_transfer(
             usage.admit(&id, &budgets)?;
             usage.end(&id);
             Ok(destination)
-        });
+        },
+    );
     note_outcome(services, &transfer.owner, &transfer.call, checked)
+}
+
+/// Checks the target of a transfer. Returns its destination if it has one, and the budgets that it would count for.
+pub(crate) fn check_transfer(
+    services: &Services,
+    policy: &TollPolicy<'_>,
+    carrier: Option<&OperatorCarrier>,
+    transfer: &TransferRequest,
+) -> Result<(Option<String>, Vec<Budget>), Denied> {
+    policy.check_project()?;
+    policy.check_trunk()?;
+    let destination = policy.check_address(transfer.to.as_bytes())?;
+    let mut budgets = policy.budgets();
+    if let Some(carrier) = carrier {
+        let catalog = services.plane.catalog_of(transfer.call.project());
+        budgets.extend(carrier.check_transfer(policy, transfer, &catalog)?);
+    }
+    Ok((destination, budgets))
 }
 
 fn check_active(project: &Project) -> Result<(), Denied> {

@@ -116,6 +116,8 @@ async fn requester_gets_answer_or_failure() {
     );
 
     let busy = CallFailed {
+        sip_call_id: None,
+        custom_fields: "X-Queue:full\n".into(),
         forward_to: None,
         sip_status: Some(486),
         sip_phrase: "Busy Here".into(),

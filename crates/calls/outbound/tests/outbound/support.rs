@@ -106,6 +106,7 @@ impl Originate for Gateway {
             outcome.clone().expect("there is one")
         };
         let call = PlacedCall {
+            custom_fields: "".into(),
             participant: ParticipantSid::try_new("PA_1").expect("an id"),
             sip_call_id: "1@gateway".into(),
         };

@@ -10,7 +10,8 @@ use tandem_model::{
 
 use super::{Element, InvalidTwiml, MAX_SECONDS, recordings};
 use crate::{
-    Address, Callee, Conference, Dial, DialAnswer, DialOptions, RecordingSource, Verb, WaitAudio,
+    Address, Callee, Conference, Dial, DialAnswer, DialOptions, RecordingSource, SipResponse, Verb,
+    WaitAudio,
 };
 
 /// The most callees of one `<Dial>`, as at Twilio.
@@ -57,6 +58,7 @@ pub(super) fn dial(dial: Element<'_>) -> Result<Verb, InvalidTwiml> {
         timeout: timeout.unwrap_or(DEFAULT_TIMEOUT),
         options,
         answer: saved_answer(dial),
+        response: saved_response(dial),
     })))
 }
 
@@ -67,6 +69,15 @@ fn saved_answer(dial: Element<'_>) -> Option<DialAnswer> {
         call: CallId::try_new(dial.attribute("answeredBy")?).ok()?,
         at: Timestamp { unix_nanos },
     })
+}
+
+fn saved_response(dial: Element<'_>) -> Option<Box<SipResponse>> {
+    let dial = Some(dial).filter(|dial| dial.is_saved())?;
+    Some(Box::new(SipResponse {
+        sip_call_id: decoded(dial.raw("sipCallId")?),
+        status: dial.number("sipStatus", 100..=699),
+        custom_fields: decoded(dial.raw("sipFields")?),
+    }))
 }
 
 /// Empty if no child is supported, as for `<Queue>`.
@@ -97,7 +108,7 @@ fn callee(noun: Element<'_>) -> Result<Callee, InvalidTwiml> {
         "Number" => Address::Number(number(noun, text)?),
         "Client" if text.is_empty() => return Err(noun.fault("write the user of an account")),
         "Client" => Address::Account(text.into()),
-        _ => sip_address(noun, text)?,
+        _ => parse_address(text).map_err(|remedy| noun.fault(remedy))?,
     };
     let parse_event = |name: &str| StatusEvent::parse(name).ok();
     Ok(Callee {
@@ -157,8 +168,11 @@ fn number(element: Element<'_>, text: &str) -> Result<PhoneNumber, InvalidTwiml>
 }
 
 /// Reads `sip:user@host:port;parameters?headers`. The trunk chooses the transport, so the parameters are dropped.
-fn sip_address(sip: Element<'_>, uri: &str) -> Result<Address, InvalidTwiml> {
-    let malformed = || sip.fault("write an address such as sip:user@pbx.example.com");
+///
+/// # Errors
+/// The remedy, if the URI lacks its user or its host, or has a header field other than `X-` and `User-to-User`.
+pub fn parse_address(uri: &str) -> Result<Address, String> {
+    let malformed = || "write an address such as sip:user@pbx.example.com".to_owned();
     let (uri, query) = uri.split_once('?').unwrap_or((uri, ""));
     let rest = uri
         .strip_prefix("sip:")
@@ -189,12 +203,14 @@ fn sip_address(sip: Element<'_>, uri: &str) -> Result<Address, InvalidTwiml> {
             .iter()
             .all(|(name, value)| is_custom_header(name, value))
     {
-        return Err(sip.fault(format!(
+        return Err(format!(
             "write only header fields that begin with X-, or User-to-User, in at most {MAX_HEADERS_LEN} bytes"
-        )));
+        ));
     }
+    let user = PhoneNumber::new(&user);
+    user.check().map_err(|_| malformed())?;
     Ok(Address::Sip {
-        user: number(sip, &user).map_err(|_| malformed())?,
+        user,
         server: server.into(),
         headers,
     })

@@ -9,6 +9,7 @@ mod element;
 mod error;
 mod prompts;
 mod recordings;
+mod refer;
 mod streams;
 mod surplus;
 #[cfg(test)]
@@ -20,6 +21,7 @@ use std::time::Duration;
 use roxmltree::ParsingOptions;
 use tandem_model::{CallbackUrl, VoicePolicy};
 
+pub use self::dial::parse_address;
 pub use self::element::resolve;
 use self::element::{Element, Reader};
 pub use self::error::InvalidTwiml;
@@ -138,6 +140,7 @@ fn verb(element: Element<'_>) -> Result<Option<Verb>, InvalidTwiml> {
         "Gather" => prompts::gather(element)?,
         "Record" => recordings::record(element)?,
         "Dial" => dial::dial(element)?,
+        "Refer" => refer::refer(element)?,
         "Connect" => streams::connect(element)?,
         "Start" => return streams::start(element),
         "Stop" => return streams::stop(element),
@@ -147,7 +150,7 @@ fn verb(element: Element<'_>) -> Result<Option<Verb>, InvalidTwiml> {
         "Redirect" => Verb::Redirect(element.target(element.text(), "method")?),
         "Screen" if element.is_saved() => Verb::Screen,
         "End" if element.is_saved() => Verb::End,
-        "Enqueue" | "Refer" | "Pay" => return Ok(Some(Verb::Unsupported)),
+        "Enqueue" | "Pay" => return Ok(Some(Verb::Unsupported)),
         _ => return Ok(None),
     };
     element.accept();

@@ -114,11 +114,12 @@ fn written_verbs_are_read_again() {
              <Sip>sip:ann@accounts</Sip><Sip>sip:a%2Bb@pbx.test:5070;transport=tcp?X-A=b%20c&amp;X-B=</Sip></Dial>
            <Dial><Conference waitUrl="" beep="onExit" muted="true" record="record-from-start" statusCallback="/c">a</Conference></Dial>
            <Dial record="true"><Conference waitUrl="/w" waitMethod="GET" endConferenceOnExit="true">a</Conference></Dial>
+           <Refer action="/r" method="GET"><Sip>sip:4711@pbx.test;transport=tcp?X-A=b c&amp;X-B=%3B</Sip></Refer>
            <Pause/><Reject reason="busy"/><Reject/><Redirect>?b=1&amp;c=2</Redirect><Hangup/>"#,
     );
     verbs.extend([Verb::Unsupported, Verb::Screen, Verb::End]);
 
-    assert_eq!(verbs.len(), 24);
+    assert_eq!(verbs.len(), 25);
     assert_eq!(write_saved(&verbs), write(&verbs));
     assert_eq!(parse_saved(&write(&verbs)), Some(verbs));
 }
@@ -232,6 +233,47 @@ fn errors_name_element_and_remedy() {
     ] {
         let text = document(body).expect_err(remedy).to_string();
         assert!(text.contains(remedy), "{text}");
+    }
+}
+
+#[test]
+fn targets_of_refer() {
+    let refer_to = |target: &str| {
+        let body = format!("<Refer referStatus='202'><Sip>{target}</Sip></Refer>");
+        let verbs = document(&body).ok()?.verbs;
+        let [Verb::Refer(refer)] = &verbs[..] else {
+            panic!("{verbs:?}");
+        };
+        assert!(!refer.statuses.is_accepted(), "only a gateway may say so");
+        Some(refer.refer_to())
+    };
+    for (target, expected) in [
+        (
+            "SIP:a@b;x=1?User-to-User=0a%3Bencoding%3Dhex",
+            "<sip:a@b;x=1?User-to-User=0a%3Bencoding%3Dhex>",
+        ),
+        (
+            "sips:b?X-A=0a;e=h&amp;X-B=ä c@d",
+            "<sips:b?X-A=0a%3Be%3Dh&X-B=%C3%A4%20c%40d>",
+        ),
+        ("+1 (415) 555-0122", "tel:+14155550122"),
+        ("tel:+1-415-555-0122;ext=7", "tel:+14155550122;ext=7"),
+    ] {
+        assert_eq!(refer_to(target).as_deref(), Some(expected));
+    }
+    for wrong in [
+        "",
+        "4711",
+        "http://a.test",
+        "sip:",
+        "sip:+1900@a@b",
+        "sip:a@b&gt;,&lt;sip:c",
+        "sip:a@b&#13;&#10;Route:c",
+        "sip:a@b?X-A=c%0D%0ARoute:d",
+        "tel:+4930;a,tel:+1900",
+        &format!("sip:a@b?X-A={}", ";".repeat(400)),
+    ] {
+        assert_eq!(refer_to(wrong), None, "{wrong}");
     }
 }
 

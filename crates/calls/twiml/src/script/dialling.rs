@@ -67,9 +67,10 @@ impl Dialling {
 
     /// The fields for `action`. `unconnected` is the outcome unless the parties have heard each other.
     pub(super) fn trigger(&self, unconnected: DialOutcome) -> Trigger {
+        let response = self.verb.response.clone();
         match self.connected_at {
-            Some(_) => Trigger::Dial(DialOutcome::Completed, self.verb.answer.clone()),
-            None => Trigger::Dial(unconnected, None),
+            Some(_) => Trigger::Dial(DialOutcome::Completed, self.verb.answer.clone(), response),
+            None => Trigger::Dial(unconnected, None, response),
         }
     }
 

@@ -9,7 +9,7 @@ use super::{
     Action, Answer, ConversationEvent, DialOutcome, RecordingScope, Script, StreamEnd, StreamId,
     Trigger,
 };
-use crate::{DialAnswer, Document, ListenEvent, Verb};
+use crate::{DialAnswer, Document, ListenEvent, ReferOutcome, ReferStatuses, SipResponse, Verb};
 
 /// A prompt that lasts this long counts as progress. So no loop of documents sends more than a few requests a second.
 const MIN_PROMPT: Duration = Duration::from_millis(500);
@@ -49,7 +49,7 @@ impl Script {
             Step::Dialling(dialling) => key == '*' && dialling.verb.options.ends_on_star,
             Step::Conferring(conferring) => key == '*' && conferring.verb.options.ends_on_star,
             Step::None | Step::Fetching(_) | Step::Connected { .. } => false,
-            Step::Playing(_) | Step::PausingUntil(_) => false,
+            Step::Playing(_) | Step::Referring(_) | Step::PausingUntil(_) => false,
         };
         if is_over {
             self.complete(Some(key), now);
@@ -62,7 +62,12 @@ impl Script {
         // The second party goes on in the old room, as after a warm transfer.
         let keeps_callee =
             matches!(&self.step, Step::Dialling(dialling) if dialling.verb.answer.is_some());
-        self.interrupt();
+        if matches!(self.step, Step::Referring(_)) {
+            // A transfer to an account moves the call before its outcome is known, and its `action` still gets that.
+            self.verbs.clear();
+        } else {
+            self.interrupt();
+        }
         self.actions.retain(|action| {
             *action != Action::LeaveConference && !(keeps_callee && *action == Action::CancelDial)
         });
@@ -83,7 +88,7 @@ impl Script {
             Step::Conferring(conferring) => Some(&mut conferring.verb.options),
             Step::None | Step::Fetching(_) | Step::Connected { .. } | Step::PausingUntil(_) => None,
             Step::Playing(_) | Step::Gathering(_) | Step::Recording(_) | Step::Dialling(_) => None,
-            Step::Conversing(_) => None,
+            Step::Conversing(_) | Step::Referring(_) => None,
         };
         if let Some(options) = options {
             options.action = None;
@@ -92,8 +97,12 @@ impl Script {
             self.interrupt();
             self.attend(false);
         }
-        self.actions
-            .retain(|action| !matches!(action, Action::Fetch(..) | Action::Dial(_)));
+        self.actions.retain(|action| {
+            !matches!(
+                action,
+                Action::Fetch(..) | Action::Dial(_) | Action::Refer(_)
+            )
+        });
         if has_work {
             self.actions.push_back(Action::Notice(ReasonCode::KeyEnded));
         }
@@ -232,10 +241,17 @@ impl Script {
         }
     }
 
-    /// [`Action::Dial`] is refused, and so would all later ones be.
+    /// [`Action::Dial`] or [`Action::Refer`] is refused, and so would all later ones be.
     pub fn handle_dial_limit(&mut self) {
         self.interrupt();
         self.fail(ReasonCode::TooManyDials);
+    }
+
+    /// The response that decides [`Action::Dial`]. It must precede the answer or the end.
+    pub fn handle_dial_response(&mut self, response: SipResponse) {
+        if let Step::Dialling(dialling) = &mut self.step {
+            dialling.verb.response = Some(Box::new(response));
+        }
     }
 
     /// A callee of [`Action::Dial`] has answered.
@@ -258,6 +274,24 @@ impl Script {
             && let Step::Dialling(dialling) = self.take_step()
         {
             self.complete_dial(&dialling, unconnected, now);
+        }
+    }
+
+    /// The state of [`Action::Refer`]. `outcome` is `None` while the transfer is pending. May be repeated.
+    pub fn handle_refer(
+        &mut self,
+        statuses: ReferStatuses,
+        outcome: Option<ReferOutcome>,
+        now: Instant,
+    ) {
+        let Step::Referring(refer) = &mut self.step else {
+            return;
+        };
+        refer.statuses = statuses;
+        if let Some(outcome) = outcome
+            && let Step::Referring(refer) = self.take_step()
+        {
+            self.complete_refer(*refer, outcome, now);
         }
     }
 

@@ -5,7 +5,8 @@ use tandem_model::{ConferenceEventKind, ConferenceRole, ReasonCode, StreamSpec, 
 
 use crate::{
     Conversation, ConversationCommand, ConversationOutcome, ConversationReport, Dial, DialAnswer,
-    Document, ListenSpec, Prompt, RecordingSpec, Skipped, Target,
+    Document, ListenSpec, Prompt, RecordingSpec, Refer, ReferOutcome, ReferStatuses, SipResponse,
+    Skipped, Target,
 };
 
 /// Tells the streams of one script apart, also those that have ended.
@@ -75,6 +76,9 @@ pub enum Action {
     Dial(Box<Dial>),
     /// End the call to the second party, if it is still there. Follows every [`Self::Dial`].
     CancelDial,
+    /// Transfer the peer, or follow a transfer that it has accepted before a take-over. Then call
+    /// [`Script::handle_refer`](super::Script::handle_refer) for each change. A REFER cannot be withdrawn, so no action cancels it.
+    Refer(Box<Refer>),
     /// Start or stop the ringback for a caller whose callee is being screened.
     Ringback(bool),
     /// With `true`, keep the room from this callee. With `false`, connect it, and tell its caller.
@@ -115,8 +119,10 @@ pub enum Trigger {
     Speech(Option<Transcript>),
     /// The `action` of a `<Record>`, with its `Digits`: the finishing key, `hangup`, or nothing.
     Record(Box<str>),
-    /// The `action` of a `<Dial>`, with the callee if it was connected.
-    Dial(DialOutcome, Option<DialAnswer>),
+    /// The `action` of a `<Dial>`, with the callee if it was connected, and its response if it got an INVITE.
+    Dial(DialOutcome, Option<DialAnswer>, Option<Box<SipResponse>>),
+    /// The `action` of a `<Refer>`.
+    Refer(ReferOutcome, ReferStatuses),
     /// The `action` of a `<Connect><ConversationRelay>`.
     Conversation(Box<ConversationOutcome>),
 }
@@ -232,8 +238,8 @@ pub enum ScriptError {
         "a <Dial> has no account or outbound trunk for its callees: set tandem.voice.trunk, or for <Sip> create a trunk with that address"
     )]
     NoRoute,
-    /// The limits of the requester or of the trunk forbid all callees of a `<Dial>`.
-    #[error("a <Dial> may not call its callees ({0}). {remedy}", remedy = .0.remedy())]
+    /// The limits of the requester or of the trunk forbid all callees of a `<Dial>`, or the target of a `<Refer>`.
+    #[error("a <Dial> or <Refer> may not call its target ({0}). {remedy}", remedy = .0.remedy())]
     DialDenied(ReasonCode),
 }
 

@@ -4,8 +4,8 @@
 //! `Script` does no I/O: the gateway reports events through the `handle_` methods, and carries out the actions that
 //! `poll_action` returns. A verb that takes time is the script's `Step`, and has its state in a file of its own.
 //!
-//! A *party* is the bot of a `<Connect>` or the callee of a `<Dial>`. If a party fails, the script goes on with its
-//! next verb. If it then reaches its end without having served the caller in another way, it returns `Action::Fail`, and the
+//! A *party* is the bot of a `<Connect>`, the callee of a `<Dial>` or the target of a `<Refer>`. If a party fails, the script goes
+//! on with its next verb. If it then reaches its end without having served the caller in another way, it returns `Action::Fail`, and the
 //! call turns to the fallback of its dispatch rule.
 
 mod conferring;
@@ -40,7 +40,7 @@ use self::step::Step;
 use self::streams::Streams;
 use self::timing::{LAST_WORD_DELAY, sending_time};
 use self::voicemail::Voicemail;
-use crate::{Cue, Document, RecordingSpec, Skipped, Target, Verb};
+use crate::{Cue, Document, RecordingSpec, Refer, ReferOutcome, Skipped, Target, Verb};
 
 /// The most documents that are fetched without progress between them, such as a prompt, a key or a conversation. This ends loops
 /// of redirects.
@@ -132,6 +132,7 @@ impl Script {
             Step::Recording(voicemail) => verbs.push(Verb::Record(voicemail.verb.clone())),
             Step::Dialling(dialling) => verbs.push(Verb::Dial(dialling.verb.clone())),
             Step::Conferring(conferring) => verbs.push(Verb::Conference(conferring.verb.clone())),
+            Step::Referring(refer) => verbs.push(Verb::Refer(refer.clone())),
             Step::PausingUntil(end) => verbs.push(Verb::Pause(end.saturating_duration_since(now))),
         }
         verbs.extend(self.verbs.iter().cloned());
@@ -195,10 +196,10 @@ impl Script {
     }
 
     /// Ends the script with its call, and returns the last actions. Among them is the request to the `action` of a running
-    /// `<Dial>`, `<Record>` or `<ConversationRelay>`.
+    /// `<Dial>`, `<Refer>`, `<Record>` or `<ConversationRelay>`.
     #[must_use]
     pub fn finish(mut self) -> Vec<Action> {
-        self.report_interruption();
+        self.report_interruption(true);
         self.interrupt();
         self.actions.into()
     }
@@ -304,6 +305,10 @@ impl Script {
                 let conferring = Conferring::new(conference, is_continued, now, &mut self.actions);
                 self.step = Step::Conferring(Box::new(conferring));
             }
+            Verb::Refer(refer) => {
+                self.actions.push_back(Action::Refer(refer.clone()));
+                self.step = Step::Referring(refer);
+            }
             Verb::Pause(length) if self.failure.is_some() => {
                 self.step = Step::PausingUntil(now + length.min(MAX_LAST_PAUSE));
             }
@@ -362,7 +367,7 @@ impl Script {
             Step::Dialling(_) | Step::PausingUntil(_) => {
                 self.poll_timeout().is_some_and(|end| end <= now)
             }
-            Step::None | Step::Fetching(_) | Step::Connected { .. } => false,
+            Step::None | Step::Fetching(_) | Step::Connected { .. } | Step::Referring(_) => false,
         };
         if is_over {
             self.complete(None, now);
@@ -398,7 +403,7 @@ impl Script {
                 self.complete_conference(&conferring, DialOutcome::Answered, now)
             }
             Step::None | Step::Fetching(_) | Step::Connected { .. } => {}
-            Step::Playing(_) | Step::PausingUntil(_) => {}
+            Step::Playing(_) | Step::Referring(_) | Step::PausingUntil(_) => {}
         }
     }
 
@@ -471,7 +476,7 @@ impl Script {
         }
         self.after_party(
             conferring.verb.options.action.clone(),
-            Trigger::Dial(outcome, None),
+            Trigger::Dial(outcome, None, None),
         );
         // A call that ends now needs no other room, and its record then names the conference.
         if matches!(self.actions.back(), Some(Action::End { .. })) {
@@ -480,7 +485,26 @@ impl Script {
         }
     }
 
-    /// Asks the `action` of a `<Dial>`, or ends a call that has nothing left to hear.
+    fn complete_refer(&mut self, refer: Refer, outcome: ReferOutcome, now: Instant) {
+        let trigger = Trigger::Refer(outcome, refer.statuses);
+        // Without its end, the document was dropped: the call has moved, as it does to the phone of an account.
+        let has_moved = self.verbs.is_empty();
+        if outcome != ReferOutcome::Answered && !has_moved {
+            self.note_failure(ReasonCode::ReferFailed);
+            return self.after_party(refer.action, trigger);
+        }
+        self.actions
+            .extend(refer.action.map(|target| Action::Notify(target, trigger)));
+        if !has_moved {
+            // The transfer ends the call within a second. These verbs do it if another gateway takes the call over first.
+            self.failure = None;
+            self.leave_document();
+            self.step = Step::PausingUntil(now + MAX_LAST_PAUSE);
+            self.verbs.push_back(Verb::End);
+        }
+    }
+
+    /// Asks the `action` of a `<Dial>` or `<Refer>`, or ends a call that has nothing left to hear.
     fn after_party(&mut self, action: Option<Target>, trigger: Trigger) {
         if self.await_replacement() {
             self.actions
@@ -494,7 +518,7 @@ impl Script {
 
     /// Ends the running verb, and goes on with those of an API client.
     fn replace(&mut self, document: Document) {
-        self.report_interruption();
+        self.report_interruption(false);
         self.interrupt();
         self.is_resuming = false;
         self.fetches = 0;
@@ -558,7 +582,7 @@ impl Script {
     }
 
     /// Tells the `action` of the running verb that it is cut short. Applications log and bill their calls there.
-    fn report_interruption(&mut self) {
+    fn report_interruption(&mut self, has_call_ended: bool) {
         let (action, trigger) = match &self.step {
             Step::Dialling(dialling) => (
                 &dialling.verb.options.action,
@@ -566,8 +590,16 @@ impl Script {
             ),
             Step::Conferring(conferring) => (
                 &conferring.verb.options.action,
-                Trigger::Dial(DialOutcome::Answered, None),
+                Trigger::Dial(DialOutcome::Answered, None, None),
             ),
+            Step::Referring(refer) => {
+                let outcome = if has_call_ended {
+                    refer.statuses.outcome_at_hangup()
+                } else {
+                    ReferOutcome::Canceled
+                };
+                (&refer.action, Trigger::Refer(outcome, refer.statuses))
+            }
             Step::Conversing(conversing) => (
                 conversing.action(),
                 Trigger::Conversation(conversing.outcome()),
@@ -614,7 +646,7 @@ impl Script {
                 conferring.leave(actions);
                 actions.push_back(Action::LeaveConference);
             }
-            Step::None | Step::PausingUntil(_) => {}
+            Step::None | Step::Referring(_) | Step::PausingUntil(_) => {}
             Step::Gathering(gathering) => gathering.stop_listening(actions),
             Step::Playing(_) | Step::Recording(_) => {}
         }

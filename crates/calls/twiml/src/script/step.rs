@@ -9,7 +9,7 @@ use super::dialling::Dialling;
 use super::gathering::Gathering;
 use super::playback::Playback;
 use super::voicemail::Voicemail;
-use crate::{RecordingSpec, Target, Verb};
+use crate::{RecordingSpec, Refer, Target, Verb};
 
 #[derive(Default)]
 pub(super) enum Step {
@@ -28,6 +28,7 @@ pub(super) enum Step {
     Recording(Voicemail),
     Dialling(Dialling),
     Conferring(Box<Conferring>),
+    Referring(Box<Refer>),
     PausingUntil(Instant),
 }
 
@@ -39,7 +40,10 @@ impl Step {
             Self::Recording(voicemail) => Some(&mut voicemail.playback),
             Self::Conferring(conferring) => Some(&mut conferring.playback),
             Self::None | Self::Fetching(_) | Self::Connected { .. } => None,
-            Self::Conversing(_) | Self::Dialling(_) | Self::PausingUntil(_) => None,
+            Self::Conversing(_)
+            | Self::Dialling(_)
+            | Self::Referring(_)
+            | Self::PausingUntil(_) => None,
         }
     }
 
@@ -63,7 +67,7 @@ impl Step {
             Self::Recording(voicemail) => voicemail.poll_timeout(),
             Self::Dialling(dialling) => dialling.poll_timeout(),
             Self::Conferring(conferring) => Some(conferring.poll_timeout()),
-            Self::None | Self::Fetching(_) | Self::Connected { .. } => None,
+            Self::None | Self::Fetching(_) | Self::Connected { .. } | Self::Referring(_) => None,
         }
     }
 }

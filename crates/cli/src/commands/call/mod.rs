@@ -157,7 +157,14 @@ fn transfer(args: &TransferArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let answer = Progress::during("transferring", || {
         client.call_with_json(&methods::TRANSFER_SIP_PARTICIPANT, &request)
     })?;
-    show(&args.common.output, answer.json(), out, record)
+    show(&args.common.output, answer.json(), out, record)?;
+    if answer.json()["status"] == "STS_TRANSFER_FAILED" {
+        return Err(CliError::new(
+            "the call ended while the transfer target was ringing",
+            "call the party back, if it still needs help",
+        ));
+    }
+    Ok(())
 }
 
 /// `music` is `None` to end the hold.

@@ -61,6 +61,7 @@ impl Outbound {
                 sip_phrase: "Moved Temporarily".into(),
                 reason: ReasonCode::Redirected,
                 forward_to: Some(target),
+                ..refusal
             },
             None => refusal,
         }

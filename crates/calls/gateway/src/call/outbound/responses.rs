@@ -147,6 +147,9 @@ fn apply_refusal(
     tried: &[TriedTarget],
     cx: &CallContext<'_>,
 ) -> Option<Input> {
+    let headers = refused.message.as_ref().map(RemoteHeaders::of);
+    let filter = call.profile().header_filter(cx.services);
+    let custom_fields = filter.custom_lines(&headers.unwrap_or_default());
     let Side::Outbound(outbound) = call.side else {
         return None;
     };
@@ -154,7 +157,8 @@ fn apply_refusal(
         record.peer_reason = refused.message.as_ref().and_then(headers::peer_reason);
         steps::set_attempts(record, tried, cx.now);
     });
-    let why = outbound.failure_of(refused);
+    let mut why = outbound.failure_of(refused);
+    why.custom_fields = custom_fields;
     let attempt = outbound.attempt.as_mut();
     let failure =
         attempt.and_then(|one| one.handle_refusal(refused, &why, &outbound.request, cx.now));

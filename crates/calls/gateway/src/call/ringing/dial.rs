@@ -9,7 +9,7 @@ use tandem_call::ringing::Purpose;
 use tandem_model::{Dialtone, ReasonCode, attribute};
 use tandem_outbound::{Branch, RingStep};
 use tandem_rtp_io::Toward;
-use tandem_twiml::{Address, Dial, Document, ScriptError, Verb};
+use tandem_twiml::{Address, Dial, Document, Refer, ScriptError, Verb};
 use tandem_usage::CallOwner;
 
 use super::bridge;
@@ -130,9 +130,14 @@ pub(in crate::call) fn check_document(
 ) -> Result<(), ScriptError> {
     let mut outcome = Ok(());
     for verb in &document.verbs {
-        let Verb::Dial(dial) = verb else { continue };
-        outcome = check(call, dial, owner, node);
-        // An earlier `<Dial>` that fails leads to this one.
+        outcome = if let Verb::Dial(dial) = verb {
+            check(call, dial, owner, node)
+        } else if let Verb::Refer(refer) = verb {
+            check_refer(call, refer, owner, node)
+        } else {
+            continue;
+        };
+        // An earlier verb that fails leads to this one.
         if outcome.is_ok() {
             break;
         }
@@ -156,6 +161,28 @@ fn check(
         }
     }
     Err(error)
+}
+
+/// Checks that the limits of this owner allow the target of a `<Refer>`.
+fn check_refer(
+    call: CallProfile<'_>,
+    refer: &Refer,
+    owner: &CallOwner,
+    node: LocalNode<'_>,
+) -> Result<(), ScriptError> {
+    let request = script::refer::request(call.id, refer, owner.clone());
+    if super::transfer::target_account(call, &request, node).is_some() {
+        return Ok(());
+    }
+    let services = node.services;
+    let policy = call.toll_policy(owner, services);
+    let carrier = call.operator_carrier(services);
+    services
+        .guard
+        .check_transfer(&request, call.flow.peer)
+        .and_then(|()| toll::check_transfer(services, &policy, carrier.as_ref(), &request))
+        .map(drop)
+        .map_err(|denied| ScriptError::DialDenied(denied.reason))
 }
 
 /// Ends the callee's call: the ring if it is pending, and else through the room. Returns the resulting input.

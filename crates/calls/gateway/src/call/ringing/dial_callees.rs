@@ -5,7 +5,7 @@ use tandem_model::{
     attribute,
 };
 use tandem_outbound::{Dial, OutboundRequest};
-use tandem_twiml::{self as twiml, Address, Callee};
+use tandem_twiml::{self as twiml, Address, Callee, is_same_server};
 use tandem_usage::CallOwner;
 
 use super::callees::Callees;
@@ -113,7 +113,6 @@ impl Callees<'_> {
 
     /// The outbound trunk with this address. No other server is called, so that the limits against fraud hold.
     fn trunk_at(&self, server: &str) -> Option<TrunkId> {
-        let plain = |address: &str| address.trim_end_matches(":5060").to_ascii_lowercase();
         let is_allowed = |id: &TrunkId| {
             self.routing_callback()
                 .is_none_or(|policy| policy.trunk.as_ref() == Some(id))
@@ -121,7 +120,7 @@ impl Callees<'_> {
         self.catalog
             .outbound_trunks()
             .chain(self.catalog.lent_trunks())
-            .find(|trunk| plain(&trunk.spec.address) == plain(server) && is_allowed(&trunk.id))
+            .find(|trunk| is_same_server(server, &trunk.spec.address) && is_allowed(&trunk.id))
             .map(|trunk| trunk.id.clone())
     }
 

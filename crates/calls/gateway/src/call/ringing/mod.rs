@@ -37,7 +37,7 @@ use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::room::move_room;
-use super::{CallContext, LiveCall, Side};
+use super::{CallContext, LiveCall, Side, script};
 use crate::command::{GatewayCommand, RingCommand};
 use crate::services::Services;
 use crate::sip::headers;
@@ -97,6 +97,7 @@ impl Ringing {
         &mut self,
         call: CallProfile<'_>,
         participant: Option<ParticipantSid>,
+        services: &Services,
     ) {
         if let Some(requester) = self.connecting.remove(call.slot) {
             // The requester may have disconnected.
@@ -104,6 +105,9 @@ impl Ringing {
                 participant: participant
                     .unwrap_or_else(|| ParticipantSid::from_random(rand::random())),
                 sip_call_id: headers::text(call.side.sip_call_id()),
+                custom_fields: call
+                    .header_filter(services)
+                    .custom_lines(&call.info.remote_headers),
             });
         }
     }
@@ -277,6 +281,10 @@ fn handle_outcome(
     result: Result<Branch, PlaceError>,
     cx: &mut CallContext<'_>,
 ) {
+    let is_dial = matches!(cx.ringing.rings.purpose(slot), Some(Purpose::Dial));
+    let response = is_dial
+        .then(|| script::dial::response_of(&result))
+        .flatten();
     let result = result.map_err(|error| error.failure());
     let policy = cx
         .calls
@@ -288,7 +296,12 @@ fn handle_outcome(
     carry_out(None, cx);
     if let Some(verdict) = verdict {
         cx.ringing.handles.remove(slot);
-        cx.with_call(slot, |call, cx| follow(verdict, call, cx));
+        cx.with_call(slot, |call, cx| {
+            if let Some(response) = response {
+                script::dial::handle_response(&mut call.script, response);
+            }
+            follow(verdict, call, cx);
+        });
     }
 }
 
@@ -321,8 +334,11 @@ fn settle_branch(
         Settlement::Connect => {
             cx.ringing.connecting.insert(call.slot, requester);
             if call.participant.exists() {
-                cx.ringing
-                    .report_connected(call.profile(), call.participant.id().cloned());
+                cx.ringing.report_connected(
+                    call.profile(),
+                    call.participant.id().cloned(),
+                    cx.services,
+                );
             } else {
                 call.feed(Input::Connect, cx);
             }

@@ -210,6 +210,17 @@ pub(in crate::call) fn take_order(
     None
 }
 
+/// The account that a transfer rings in place of sending a REFER.
+pub(super) fn target_account(
+    call: CallProfile<'_>,
+    request: &TransferRequest,
+    node: LocalNode<'_>,
+) -> Option<Arc<Account>> {
+    let uri = NameAddr::parse(request.to.as_bytes()).ok()?.uri();
+    // A URI with header fields, such as Replaces, names a call and not an account.
+    account_at(call, uri, node).filter(|_| uri.headers().is_empty())
+}
+
 fn transfer_callee(
     call: CallProfile<'_>,
     request: &TransferRequest,
@@ -218,9 +229,7 @@ fn transfer_callee(
     if !call.is_answered {
         return None;
     }
-    let uri = NameAddr::parse(request.to.as_bytes()).ok()?.uri();
-    // A URI with header fields, such as Replaces, names a call and not an account.
-    let account = account_at(call, uri, node).filter(|_| uri.headers().is_empty())?;
+    let account = target_account(call, request, node)?;
     let name = format!("call_{}", IdSuffix::from_random(rand::random()).as_str());
     let mut callees = Callees::of(call, node)?;
     callees.room = RoomName::try_new(&name)
@@ -239,7 +248,7 @@ fn transfer_callee(
     Some((callees.room, callee))
 }
 
-/// A transfer to an account that an API client has requested.
+/// A transfer to an account that an API client or a `<Refer>` has requested.
 pub(super) struct AccountTransfer {
     /// The room in which the peer meets the phone. Its name is also the id of their bridge.
     room: RoomName,
@@ -272,6 +281,8 @@ impl AccountTransfer {
         cx.services.report_transfer(&call.id, step);
         // The requester may have disconnected.
         let _ = self.requester.send(outcome);
+        // The requester may be the call's own script.
+        call.drive(cx);
     }
 }
 

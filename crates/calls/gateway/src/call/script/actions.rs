@@ -88,6 +88,7 @@ impl ScriptRunner<'_> {
             // These concern other parts, calls or rooms, so `drive.rs` has carried them out.
             Action::Dial(_)
             | Action::CancelDial
+            | Action::Refer(_)
             | Action::Ringback(_)
             | Action::JoinConference(..)
             | Action::LeaveConference
@@ -139,6 +140,7 @@ impl ScriptRunner<'_> {
         [
             of_call,
             fields::of_trigger(trigger, self.clock.time_at(Instant::now()), self.now),
+            fields::of_callee(trigger, self.call, self.services),
             recording,
         ]
         .concat()

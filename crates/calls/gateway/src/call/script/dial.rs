@@ -7,12 +7,41 @@ use std::time::Instant;
 
 use tandem_call::Input;
 use tandem_model::{ApplicationStep, CallId, ReasonCode, StepError, StepKind, Timestamp};
-use tandem_twiml::{DialAnswer, DialOutcome};
+use tandem_outbound::{Branch, PlaceError};
+use tandem_twiml::{DialAnswer, DialOutcome, SipResponse};
 
 use super::CallScript;
 use crate::call::options::CallProfile;
 use crate::call::{CallContext, LiveCall};
 use crate::services::Services;
+
+/// The final response that has decided a ring; `None` if no callee has got an INVITE.
+pub(in crate::call) fn response_of(result: &Result<Branch, PlaceError>) -> Option<SipResponse> {
+    match result {
+        Ok(branch) => Some(SipResponse {
+            sip_call_id: branch.call.sip_call_id.clone(),
+            status: Some(200),
+            custom_fields: branch.call.custom_fields.clone(),
+        }),
+        Err(PlaceError::Failed(failed)) => {
+            // A cancelled call ends without waiting for its 487, and silence counts as 408 (RFC 3261 §8.1.3.1).
+            let implied = [(ReasonCode::NoAnswer, 487), (ReasonCode::TrunkSilent, 408)]
+                .into_iter()
+                .find_map(|(reason, status)| (reason == failed.reason).then_some(status));
+            Some(SipResponse {
+                sip_call_id: failed.sip_call_id.clone()?,
+                status: failed.sip_status.or(implied),
+                custom_fields: failed.custom_fields.clone(),
+            })
+        }
+        Err(PlaceError::Unplaced(_) | PlaceError::Unknown { .. }) => None,
+    }
+}
+
+/// Precedes the answer or the failure.
+pub(in crate::call) fn handle_response(script: &mut CallScript, response: SipResponse) {
+    script.running().script.handle_dial_response(response);
+}
 
 /// The callee has answered. `at` is by the call's clock.
 pub(in crate::call) fn handle_answer(
@@ -32,7 +61,7 @@ pub(in crate::call) fn handle_acceptance(script: &mut CallScript, now: Instant) 
     }
 }
 
-/// The call has dialled as many numbers as it may.
+/// The call has dialled or referred to as many numbers as it may.
 pub(in crate::call) fn handle_limit(script: &mut CallScript) {
     script.running().script.handle_dial_limit();
 }

@@ -2,13 +2,18 @@
 
 use std::time::{Duration, Instant};
 
+use tandem_call_log::CallRecord;
 use tandem_model::{CallId, Timestamp};
+use tandem_sip_proto::NameAddr;
 use tandem_twiml::{DialAnswer, Trigger};
 
 use crate::call::Side;
 use crate::call::options::CallProfile;
 use crate::callbacks::{Fields, field};
 use crate::services::Services;
+use crate::sip::header_filter::HeaderFilter;
+use crate::sip::headers;
+use crate::sip::remote_headers::RemoteHeaders;
 use crate::status_callbacks::{number_fields, optional_fields};
 
 /// Stands for a number that the call hides.
@@ -61,7 +66,7 @@ pub(super) fn of_call(call: CallProfile<'_>, services: &Services) -> Fields {
     );
     let record = services.plane.calls().get(call.id);
     fields.extend(record.iter().flat_map(optional_fields));
-    fields.extend(custom_headers(call, services));
+    fields.extend(of_peer(call, record.as_ref(), services));
     fields
 }
 
@@ -84,7 +89,19 @@ pub(super) fn of_trigger(trigger: &Trigger, call_time: Timestamp, now: Instant) 
             .into_iter()
             .map(|(name, value)| field(name, value))
             .collect(),
-        Trigger::Dial(outcome, answer) => {
+        Trigger::Refer(outcome, statuses) => {
+            // A NOTIFY that has overtaken the response shows that the REFER was accepted.
+            let of_refer = statuses.refer.or(statuses.notify.map(|_| 202));
+            let mut fields = vec![field("ReferCallStatus", outcome.as_str())];
+            fields.extend(of_refer.map(|status| field("ReferSipResponseCode", status)));
+            fields.extend(
+                statuses
+                    .notify
+                    .map(|status| field("NotifySipResponseCode", status)),
+            );
+            fields
+        }
+        Trigger::Dial(outcome, answer, _) => {
             let mut fields = vec![
                 field("DialCallStatus", outcome.as_str()),
                 field("DialBridged", answer.is_some()),
@@ -112,14 +129,64 @@ fn seconds(duration: Duration) -> u64 {
     duration.as_secs() + u64::from(duration.subsec_nanos() > 0)
 }
 
-/// The peer's `X-` header fields, as far as its room may see them.
-fn custom_headers(call: CallProfile<'_>, services: &Services) -> Fields {
+/// Twilio's fields `Sip…`, as far as the call's room may see them.
+fn of_peer(call: CallProfile<'_>, record: Option<&CallRecord>, services: &Services) -> Fields {
     let filter = call.header_filter(services);
-    let headers = call.info.remote_headers.to_map(false).into_iter();
-    headers
-        .filter(|(name, _)| name.starts_with("X-") || name.starts_with("x-"))
-        .filter_map(|(name, value)| {
-            Some((format!("SipHeader_{name}"), filter.shown(&name, &value)?))
-        })
+    let headers = &call.info.remote_headers;
+    let mut values = vec![("SipCallId", headers::text(call.side.sip_call_id()))];
+    if let Side::Inbound(inbound) = call.side {
+        values.extend(domain(headers).map(|domain| ("SipDomain", domain)));
+        // The address and the login of a phone identify it as well as its number does.
+        if !call.hides_number() {
+            let source = record.map(|record| record.parties.source.ip().to_canonical());
+            values.extend(source.map(|ip| ("SipSourceIp", ip.to_string().into())));
+            let of_account = call
+                .info
+                .account
+                .as_ref()
+                .map(|account| account.spec.user.as_str());
+            let of_trunk = inbound
+                .trunk
+                .as_ref()
+                .map(|trunk| &*trunk.spec.auth.username);
+            let user = of_account.or(of_trunk).filter(|user| !user.is_empty());
+            values.extend(user.map(|user| ("SipUsername", user.into())));
+        }
+    }
+    values
+        .into_iter()
+        .filter_map(|(name, value)| Some(field(name, filter.shown("", &value)?)))
+        .chain(prefixed("SipHeader_", headers, &filter))
+        .collect()
+}
+
+/// The host that the caller has dialled, from To.
+fn domain(headers: &RemoteHeaders) -> Option<Box<str>> {
+    let (_, to) = headers.fields().find(|(name, _)| *name == b"To")?;
+    let uri = NameAddr::parse(to).ok()?.uri();
+    uri.is_sip().then(|| headers::text(uri.host()))
+}
+
+/// Twilio's fields `DialSip…`. The callee's gateway has removed its own secrets, but the callee may repeat those of the caller.
+pub(super) fn of_callee(trigger: &Trigger, call: CallProfile<'_>, services: &Services) -> Fields {
+    let Trigger::Dial(.., Some(response)) = trigger else {
+        return Fields::new();
+    };
+    let filter = call.header_filter(services);
+    let headers = RemoteHeaders::from_octets(response.custom_fields.to_string().into());
+    let mut fields = vec![field("DialSipCallId", &response.sip_call_id)];
+    fields.extend(
+        response
+            .status
+            .map(|status| field("DialSipResponseCode", status)),
+    );
+    fields.extend(prefixed("DialSipHeader_", &headers, &filter));
+    fields
+}
+
+fn prefixed(prefix: &str, headers: &RemoteHeaders, filter: &HeaderFilter<'_>) -> Fields {
+    filter
+        .custom_fields(headers)
+        .map(|(name, value)| (format!("{prefix}{name}"), value))
         .collect()
 }

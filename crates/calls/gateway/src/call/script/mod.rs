@@ -14,6 +14,7 @@ mod first_document;
 mod listening;
 mod prompts;
 mod recordings;
+pub(super) mod refer;
 mod streams;
 mod transcription;
 mod webhook;
@@ -38,6 +39,7 @@ use self::first_document::FirstDocument;
 use self::listening::Listening;
 use self::prompts::Prompter;
 use self::recordings::CallRecordings;
+use self::refer::PendingRefer;
 use self::streams::CallStreams;
 use self::webhook::VoiceWebhook;
 use super::hold::CallHold;
@@ -84,6 +86,7 @@ struct Running {
     listening: Listening,
     recordings: CallRecordings,
     conference: ConferenceReporter,
+    refer: Option<PendingRefer>,
     /// Whether only the last requests of the script remain.
     has_call_ended: bool,
     /// Those requests. They wait until it is known that no other gateway continues the call.
@@ -193,6 +196,7 @@ impl CallScript {
         running.webhook.abandon();
         running.listening.cancel();
         running.conversation = None;
+        running.refer = None;
         running.recordings.stop(RecordingScope::Call);
         running.recordings.stop(RecordingScope::Verb);
         std::mem::take(&mut running.streams).stop_all();

@@ -9,14 +9,15 @@ pub(super) mod refer_out;
 pub(crate) mod replaces;
 mod sip_target;
 
-use tandem_call::{Input, ReferralStep, TransferInput};
+use tandem_call::{Input, ReferralStep, TransferInput, TransferStatuses};
 use tandem_call_log::TransferStep;
 use tandem_model::ReasonCode;
 use tandem_outbound::{TransferError, TransferRequest};
 use tandem_sip_proto::{Dialog, Flow, ReferProgress, Reply, Uri};
+use tandem_twiml::Refer;
 
 use super::options::CallProfile;
-use super::{CallContext, LiveCall, ringing};
+use super::{CallContext, LiveCall, ringing, script};
 use crate::call_info::CallInfo;
 use crate::command::orders::{ReferTarget, TransferOrder};
 use crate::services::Services;
@@ -32,28 +33,68 @@ pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut C
         let _ = order.requester.send(Err(TransferError::Elsewhere));
         return;
     }
-    let Some(order) = ringing::transfer::take_order(call.profile(), &call.media, order, cx) else {
-        return;
-    };
-    let Some(order) = call.parts.transfer.join(order) else {
-        return;
-    };
-    let sent = admit(call.profile(), &order.request, cx.services).and_then(|()| {
-        let refer = refer_out::refer(&order.request, cx.services);
-        call.ask(refer, cx.endpoint, cx.now)
-            .then_some(())
-            .ok_or(TransferError::NotEstablished)
-    });
-    if let Err(error) = sent {
-        tracing::debug!(call = %call.id, "a transfer cannot begin");
-        // The requester may have disconnected.
-        let _ = order.requester.send(Err(error));
-        return;
-    }
-    call.parts
-        .transfer
-        .begin(order, &call.media, cx.services, cx.now);
+    call.begin_transfer(order, cx);
     call.drive(cx);
+}
+
+impl LiveCall {
+    /// Begins the transfer of a `<Refer>`, or follows the one that a former gateway has begun.
+    pub(super) fn refer(&mut self, refer: &Refer, cx: &mut CallContext<'_>) {
+        let is_sent = refer.statuses.is_accepted();
+        if !is_sent && !self.info.count_dial(cx.config.max_dials) {
+            return script::dial::handle_limit(&mut self.script);
+        }
+        let request = script::refer::request(&self.id, refer, self.script.owner(self.profile()));
+        let order = self.script.order_transfer(request);
+        if !is_sent {
+            self.begin_transfer(order, cx);
+        } else if let Some(order) = self.parts.transfer.join(order) {
+            tracing::debug!(call = %self.id, "a transfer of a former gateway is followed");
+            let statuses = TransferStatuses {
+                refer: refer.statuses.refer,
+                notify: refer.statuses.notify,
+            };
+            if let Some(notify) = self.parts.transfer.resume(order, statuses, cx.now) {
+                handle_input(self, notify, cx);
+            }
+        }
+        self.follow_refer(cx);
+    }
+
+    /// Tells a script that runs a `<Refer>` how far its transfer has got.
+    pub(super) fn follow_refer(&mut self, cx: &CallContext<'_>) {
+        if let Some(target) = self.script.awaited_transfer() {
+            let statuses = self.parts.transfer.statuses(target);
+            self.script_runner(cx.node(), cx.now)
+                .follow_transfer(statuses);
+        }
+    }
+
+    /// Rings an account or sends a REFER, or tells the requester why it cannot. [`Self::drive`] must follow.
+    fn begin_transfer(&mut self, order: TransferOrder, cx: &mut CallContext<'_>) {
+        let Some(order) = ringing::transfer::take_order(self.profile(), &self.media, order, cx)
+        else {
+            return;
+        };
+        let Some(order) = self.parts.transfer.join(order) else {
+            return;
+        };
+        let sent = admit(self.profile(), &order.request, cx.services).and_then(|()| {
+            let refer = refer_out::refer(&order.request, cx.services);
+            self.ask(refer, cx.endpoint, cx.now)
+                .then_some(())
+                .ok_or(TransferError::NotEstablished)
+        });
+        if let Err(error) = sent {
+            tracing::debug!(call = %self.id, "a transfer cannot begin");
+            // The requester may have disconnected.
+            let _ = order.requester.send(Err(error));
+            return;
+        }
+        self.parts
+            .transfer
+            .begin(order, &self.media, cx.services, cx.now);
+    }
 }
 
 /// Checks that the call is answered, and that no limit forbids the transfer.

@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use tandem_call::{
     Input, Transfer, TransferInput, TransferOutcome, TransferOutput, TransferProgress,
+    TransferStatuses,
 };
 use tandem_call_log::TransferStep;
 use tandem_model::{CallId, ReasonCode};
@@ -30,13 +31,15 @@ const MAX_PHRASE: usize = 200;
 
 type Requester = oneshot::Sender<Result<Transferred, TransferError>>;
 
-/// The last transfer of a call's peer that an API client has requested. Without one, all events are ignored.
+/// The last transfer of a call's peer that an API client or a `<Refer>` has requested. Without one, no event has an effect.
 ///
-/// It is not saved for failover, because its requesters wait at this process.
+/// It is not saved for failover, because API clients wait at this process. A `<Refer>` is saved with its script.
 #[derive(Default)]
 pub(crate) struct OutgoingTransfer {
     /// Boxed, because most calls are never transferred.
     last: Option<Box<LiveTransfer>>,
+    /// The last NOTIFY that has come without a transfer. After a take-over, the peer may report before the script runs again.
+    early_notify: Option<Box<TransferInput>>,
 }
 
 struct LiveTransfer {
@@ -66,15 +69,33 @@ impl OutgoingTransfer {
         services: &Services,
         now: Instant,
     ) {
-        let TransferOrder { request, requester } = order;
-        let transfer = self.last.insert(Box::new(LiveTransfer {
-            state_machine: Transfer::new(request.to.clone(), requester, request.timeout, now),
-            request,
-        }));
+        let transfer = self.last.insert(Box::new(LiveTransfer::new(order, now)));
         let request = &transfer.request;
         services.record_transfer(&request.call, request.to.as_bytes(), None);
         services.report_transfer(&request.call, TransferStep::Initiated);
         transfer.set_ringback(true, media, services);
+    }
+
+    /// Begins to wait for the outcome of a REFER that the peer has accepted from another process. The record has it already.
+    /// Returns a NOTIFY that has come meanwhile, and must be handled now.
+    pub(super) fn resume(
+        &mut self,
+        order: TransferOrder,
+        statuses: TransferStatuses,
+        now: Instant,
+    ) -> Option<TransferInput> {
+        let transfer = self.last.insert(Box::new(LiveTransfer::new(order, now)));
+        transfer.state_machine.resume(statuses);
+        self.early_notify.take().map(|notify| *notify)
+    }
+
+    /// The statuses of the last transfer, if it has this value of `Refer-To`.
+    pub(super) fn statuses(&self, target: &str) -> TransferStatuses {
+        self.last
+            .as_ref()
+            .filter(|last| *last.request.to == *target)
+            .map(|last| last.state_machine.statuses())
+            .unwrap_or_default()
     }
 
     /// The request whose REFER should be sent again in place of handling this input.
@@ -92,7 +113,12 @@ impl OutgoingTransfer {
         services: &Services,
         now: Instant,
     ) -> Option<Input> {
-        let transfer = self.last.as_mut()?;
+        let Some(transfer) = self.last.as_mut() else {
+            if matches!(input, TransferInput::Notify { .. }) {
+                self.early_notify = Some(Box::new(input));
+            }
+            return None;
+        };
         transfer.state_machine.handle_input(input, now);
         transfer.drive(media, services)
     }
@@ -121,6 +147,14 @@ impl Part for OutgoingTransfer {
 }
 
 impl LiveTransfer {
+    fn new(order: TransferOrder, now: Instant) -> Self {
+        let TransferOrder { request, requester } = order;
+        Self {
+            state_machine: Transfer::new(request.to.clone(), requester, request.timeout, now),
+            request,
+        }
+    }
+
     /// Carries out the outputs. Returns the input for the call's state machine, if there is one.
     fn drive(&mut self, media: &CallMedia, services: &Services) -> Option<Input> {
         let call = &self.request.call;
@@ -161,6 +195,7 @@ fn report(
     let result = match outcome {
         TransferOutcome::Completed => Ok(Transferred::Completed),
         TransferOutcome::CallEnded => Ok(Transferred::CallEnded),
+        TransferOutcome::Abandoned => Err(TransferError::Abandoned),
         TransferOutcome::CallGone => Err(TransferError::CallGone),
         TransferOutcome::Failed {
             status,

@@ -2,6 +2,8 @@ mod speech;
 
 mod conversation;
 
+mod refer;
+
 use tandem_model::{CallId, ConferenceEventKind, ConferenceState, ConferenceStatus, Timestamp};
 
 use super::*;
@@ -82,6 +84,8 @@ impl Call {
             Action::StartStream { stream, .. } => format!("start:{}", stream.name),
             Action::StopStream(_) => "stop".into(),
             Action::Dial(_) => "dial".into(),
+            Action::Refer(refer) if refer.statuses.is_accepted() => "follow-refer".into(),
+            Action::Refer(_) => "refer".into(),
             Action::CancelDial => "cancel-dial".into(),
             Action::Answer => "answer".into(),
             Action::Notice(reason) => format!("notice:{reason}"),
@@ -169,7 +173,8 @@ fn short(trigger: &Trigger) -> &str {
         Trigger::Wait => "wait",
         Trigger::Conversation(outcome) => outcome.end.status(),
         Trigger::Gather(keys) | Trigger::Record(keys) => keys,
-        Trigger::Dial(outcome, _) => outcome.as_str(),
+        Trigger::Dial(outcome, ..) => outcome.as_str(),
+        Trigger::Refer(outcome, _) => outcome.as_str(),
     }
 }
 

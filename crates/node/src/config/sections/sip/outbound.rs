@@ -31,7 +31,7 @@ pub struct Outbound {
     /// Maximum redirections to follow per call; 0 follows none.
     #[schemars(range(min = 0, max = 5))]
     pub redirects: u8,
-    /// Maximum numbers that one call dials, by `<Dial>` and by the transfers of its peer.
+    /// Maximum numbers that one call dials, by `<Dial>`, by `<Refer>` and by the transfers of its peer.
     #[schemars(range(min = 1, max = 100_000))]
     pub max_dials: u32,
     /// Hosts that a redirection may lead to besides the trunk's own; `.example.com` covers all its subdomains.
