@@ -5,6 +5,7 @@ The metadata of a job is a JSON object with these optional keys:
 - `supervisor`: the trunk for a warm transfer
 - `hang_up`: `delete_room`, `remove_participant` or `end_call`
 - `echo`: if true, the agent only plays back what it hears
+- `give_back`: a URI. Once the caller has the attribute `result`, the agent transfers it there, with its attribute `case` and that result
 
 The agent appends its events to the file that EVENTS names, one JSON object a line.
 """
@@ -12,6 +13,7 @@ import asyncio
 import json
 import os
 import time
+import urllib.parse
 
 from livekit import agents, api
 from livekit.agents.beta.tools.send_dtmf import send_dtmf_events
@@ -93,6 +95,14 @@ class Echo(agents.Agent):
             self.heard.send_nowait(frame)
 
 
+async def give_back(job, uri):
+    # The room may move meanwhile, and then has new objects for its participants.
+    while not (caller := next((one for one in job.room.remote_participants.values() if "result" in one.attributes), None)):
+        await asyncio.sleep(0.1)
+    query = {"User-to-User": caller.attributes["case"], "X-Result": caller.attributes["result"]}
+    await job.transfer_sip_participant(caller, f"{uri}?{urllib.parse.urlencode(query)}")
+
+
 @server.rtc_session(agent_name="receptionist")
 async def serve(job: agents.JobContext):
     report(job, "started", os.getpid())
@@ -106,6 +116,8 @@ async def serve(job: agents.JobContext):
         session = agents.AgentSession(vad=None, stt=models.ToneSTT(), turn_handling={"turn_detection": "manual"}, aec_warmup_duration=None)
         # Timing a transcript against endless audio would only cost CPU.
         await session.start(Echo(), room=job.room, room_options=agents.room_io.RoomOptions(text_output=False), record=False)
+        if "give_back" in plan:
+            await give_back(job, plan["give_back"])
         return
     session = agents.AgentSession(
         vad=models.EnergyVAD(), stt=models.ToneSTT(), llm=models.ParrotLLM(), tts=models.ToneTTS(),

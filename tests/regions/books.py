@@ -83,10 +83,10 @@ class Leg:
             self.ended_by = by
             self.ended.set()
 
-    def request(self, method, seconds, body=""):
+    def request(self, method, seconds, body="", fields=None):
         """Sends a request until its final response comes. Returns the status, or None after `seconds`."""
         with self.carrier.lock:
-            self.dialog.send(method, body=body)
+            self.dialog.send(method, fields, body=body)
             sequence, octets = self.dialog.sequence, self.dialog.last_request
         self.note(f"> {method} to {self.dialog.peer[0]}")
         with self.carrier.arrival:
@@ -196,9 +196,9 @@ class BookkeepingCarrier(RegionalPhone):
         dialog = self.dialog_to(number, f"<sip:{caller}@{self.ip}>", gateway=gateway.sip_address)
         return self.invite(dialog, caller, quirk, seconds)
 
-    def invite(self, dialog, caller, quirk, seconds):
+    def invite(self, dialog, caller, quirk, seconds, fields=None):
         leg = self.legs[dialog.call_id] = self.leg_class(self, dialog, caller, quirk)
-        if leg.request("INVITE", seconds, leg.stream.sdp) != 200:
+        if leg.request("INVITE", seconds, leg.stream.sdp, fields) != 200:
             leg.end("carrier")
         return leg
 

@@ -36,9 +36,15 @@ class ToneLeg(Leg):
         self.voice = (b"\x20" * (own_period // 2) + b"\xa0" * (own_period // 2)) * (rtp.PACKET_SAMPLES // own_period)
         self.partner_packets = 0
         self.name = caller
+        self.refer_to = None
 
     def __repr__(self):
         return f"{'caller' if self.is_caller else 'callee'} {self.name} ({self.dialog.call_id})"
+
+    def take_request(self, request, sequence):
+        if request.method == "REFER":
+            self.refer_to = request["Refer-To"]
+        return super().take_request(request, sequence)
 
     def hear(self, payload, source):
         super().hear(payload, source)
@@ -100,10 +106,10 @@ class SbcWorld(World):
     def start(self, context):
         return self.cleanup.enter_context(context)
 
-    def add_inbound_trunk(self, **fields):
+    def add_inbound_trunk(self, rule_fields=None, **fields):
         """Lets each call of the carrier enter the room that is named like its called number."""
         trunk = {"name": "carrier", "allowed_addresses": [self.host.ip], **fields}
-        rule = {"name": "rooms", "rule": {"dispatch_rule_callee": {}}}
+        rule = {"name": "rooms", "rule": {"dispatch_rule_callee": {}}, **(rule_fields or {})}
         self.voter.insist("SIP/CreateSIPInboundTrunk", lambda: {"trunk": trunk})
         self.voter.apply([{"dispatch_rule": rule}])
         self.await_same_revision()
@@ -114,12 +120,12 @@ class SbcWorld(World):
         self.await_same_revision()
         return created["sip_trunk_id"]
 
-    def call_in(self, sbc_port, transport):
+    def call_in(self, sbc_port, transport, fields=None):
         """Lets a phone call a new number at `gateway`, and returns the leg. Its `caller` is also the name of its room."""
         number = f"+1555{next(self.numbers_in_use):07}"
         dialog = self.phones.dialog_to(number, f"<sip:{number}@{self.host.ip}>", gateway=(self.host.ip, sbc_port))
         dialog.uri = f"sip:{number}@{self.gateway.ip}:{PORTS[transport]};transport={transport}"
-        leg = self.phones.invite(dialog, number, Quirk.NONE, DEADLINE_SECONDS)
+        leg = self.phones.invite(dialog, number, Quirk.NONE, DEADLINE_SECONDS, fields)
         assert leg.is_live(), f"the call over {transport} is not answered: {leg.story}"
         leg.name = f"over {transport}"
         self.legs.append(leg)

@@ -99,7 +99,15 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
     ),
     ("regions", &["tests/regions/", "tests/kit/"]),
     ("releases", &["tests/releases/", "tests/kit/"]),
-    ("sbc", &["tests/sbc/", "tests/regions/", "tests/kit/"]),
+    (
+        "sbc",
+        &[
+            "tests/sbc/",
+            "tests/regions/",
+            "tests/agents/agent.py",
+            "tests/kit/",
+        ],
+    ),
     ("sipp", &["tests/sipp/", "tests/kit/", "loadtest/sipp/"]),
     ("web lints", &["web/"]),
     (
