@@ -353,13 +353,8 @@ fn start_forwarder() -> (TempDir, Node) {
     start_in(data, "", "")
 }
 
-/// Calls a forwarded number, and again for each INVITE that the node sends, as a carrier in a loop does. Returns the
-/// first of these INVITEs.
-fn exceed_ringing_limit(
-    node: &Node,
-    caller: &SpoofingHost,
-    callee: &ScriptedAgent,
-) -> (Message, SocketAddr) {
+/// Calls a forwarded number, and again for each INVITE that the node sends, as a carrier in a loop does.
+fn exceed_ringing_limit(node: &Node, caller: &SpoofingHost, callee: &ScriptedAgent) {
     let attributes = json!({
         "tandem.route.forward": "number:+4930222",
         "tandem.route.trunk": outbound_trunk(node, callee.address, &Value::Null),
@@ -367,15 +362,12 @@ fn exceed_ringing_limit(
     let rule = json!({"rule": {"dispatchRuleIndividual": {}}, "attributes": attributes});
     node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
     let call = || caller.send(&caller.request("INVITE", "<sip:400@node>", ""));
-    let mut invites = Vec::new();
     for _ in 0..RINGING_LIMIT {
         call();
         let invite = callee.expect("INVITE");
         callee.answer(&invite, 180, "t", "");
-        invites.push(invite);
     }
     call();
-    invites.remove(0)
 }
 
 #[test]
@@ -384,6 +376,11 @@ fn loop_through_a_carrier_ends() {
     let caller = SpoofingHost::new(&node, CARRIER);
     let callee = ScriptedAgent::new();
     exceed_ringing_limit(&node, &caller, &callee);
+    // The node tests the loop with a few more calls, and each of them comes back too.
+    for _ in 0..3 {
+        callee.answer(&callee.expect("INVITE"), 180, "t", "");
+        caller.send(&caller.request("INVITE", "<sip:400@node>", ""));
+    }
     let refusal = caller
         .socket
         .expect("a final response", |message| message.status() >= 200);
@@ -396,8 +393,8 @@ fn burst_from_one_caller_is_no_loop() {
     let (_data, node) = start_forwarder();
     let caller = SpoofingHost::new(&node, CARRIER);
     let callee = ScriptedAgent::new();
-    let first = exceed_ringing_limit(&node, &caller, &callee);
-    callee.answer(&first, 200, "t", SDP);
+    exceed_ringing_limit(&node, &caller, &callee);
+    // The last call rings although no callee has responded.
     callee.answer(&callee.expect("INVITE"), 200, "t", SDP);
     let answer = caller.socket.expect("a final response", |message| {
         message.status() >= 200 && message.call_id() == Ok(caller.call_id().as_bytes())

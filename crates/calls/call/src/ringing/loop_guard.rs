@@ -1,8 +1,11 @@
 //! Tells a forwarding loop from a burst of calls.
 //!
 //! No header field survives a loop through a carrier, not even Max-Forwards. Both a loop and a burst are then many calls
-//! from one caller to one number. They differ when the node stops dialling: the callees of a burst answer, while each
-//! call of a loop waits for the next one. So calls above a limit are queued, and refused only if no callee responds.
+//! from one caller to one number. They differ in their cause: each call of a loop comes from one that this node has placed.
+//!
+//! So calls above a limit are queued, which stops a loop. If a callee responds, they were a burst. Otherwise, once no more
+//! calls arrive, a few queued ones ring as a *probe*. A burst drains in this way, however long its callees ring. In a loop,
+//! new calls follow each probe, as its *echo*.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
@@ -13,10 +16,12 @@ use tandem_model::ProjectId;
 
 /// The most calls of a thread between the same parties that ring before one of them is answered.
 pub(super) const INITIAL_LIMIT: usize = 32;
-/// Each queued call extends the wait for a callee's response by this time. A loop queues one call, and a burst many.
-const WAIT_PER_CALL: Duration = Duration::from_secs(3);
-/// The longest wait for a callee's response. It is shorter than the usual ringing timeout.
+/// A probe begins when no call has arrived for this time. Calls that keep coming by themselves would look like its echo.
+pub(super) const QUIET_TIME: Duration = Duration::from_secs(2);
+/// The longest wait for such a pause, which a loop that forks may never make. It is shorter than the usual ringing timeout.
 const MAX_WAIT: Duration = Duration::from_secs(20);
+/// The number of probes with an echo that prove a loop. One or two may be followed by a caller's next calls by chance.
+pub(super) const LOOP_ECHOES: u8 = 3;
 
 /// The values that the calls of a loop have in common.
 #[derive(PartialEq, Eq, Hash)]
@@ -43,6 +48,15 @@ pub(super) enum Admission {
 pub(super) enum Response {
     Answer,
     Rejection,
+}
+
+/// The queued calls whose wait is over.
+#[derive(PartialEq, Eq, Default, Debug)]
+pub(super) struct Expired<K> {
+    /// They ring as a probe.
+    pub(super) released: Vec<K>,
+    /// They are taken for part of a loop, and forgotten.
+    pub(super) refused: Vec<K>,
 }
 
 /// The calls of one SIP thread that ring callees, or are queued for it. The limit on calls bounds them.
@@ -103,23 +117,28 @@ impl<K: Key> LoopGuard<K> {
         self.next_check
     }
 
-    /// Forgets and returns the queued calls that are taken for part of a loop.
-    pub(super) fn expire(&mut self, now: Instant) -> Vec<K> {
+    /// Lets the next probes ring, and refuses the queues of loops.
+    pub(super) fn expire(&mut self, now: Instant) -> Expired<K> {
+        let mut expired = Expired::default();
         if self.next_check.is_none_or(|due| now < due) {
-            return Vec::new();
+            return expired;
         }
-        let refused: Vec<_> = self
-            .groups
-            .values_mut()
-            .filter(|group| group.deadline().is_some_and(|due| due <= now))
-            .flat_map(Group::declare_loop)
-            .collect();
-        for slot in &refused {
+        for group in self.groups.values_mut() {
+            if group.deadline().is_none_or(|due| now < due) {
+                continue;
+            }
+            if group.probes.prove_loop() {
+                expired.refused.extend(group.declare_loop());
+            } else {
+                expired.released.extend(group.probe(now));
+            }
+        }
+        for slot in &expired.refused {
             self.parties.remove(*slot);
         }
         self.groups.retain(|_, group| !group.is_empty());
         self.next_check = self.groups.values().filter_map(Group::deadline).min();
-        refused
+        expired
     }
 }
 
@@ -132,8 +151,45 @@ struct Group<K> {
     queue: VecDeque<K>,
     /// The time at which the queue began, or last moved.
     stalled_since: Option<Instant>,
+    /// The time at which the last call was queued.
+    last_arrival: Option<Instant>,
+    probes: Probes,
     /// The calls that rang when a loop was found. An answer to them proves nothing: it may be this node's own fallback.
     suspects: HashSet<K>,
+}
+
+/// The probes of a group since its callees have last responded.
+#[derive(Default)]
+struct Probes {
+    /// The size of the last one; 0 before the first.
+    size: usize,
+    /// Whether a call was queued since the last one. It may come at any time, because a carrier may take seconds.
+    has_echo: bool,
+    /// The number of those that had an echo.
+    echoes: u8,
+}
+
+impl Probes {
+    fn note_arrival(&mut self) {
+        if self.size > 0 && !std::mem::replace(&mut self.has_echo, true) {
+            self.echoes += 1;
+        }
+    }
+
+    fn prove_loop(&self) -> bool {
+        self.echoes >= LOOP_ECHOES
+    }
+
+    /// Returns the size of a new probe. It doubles until the first echo, so that a large burst drains soon.
+    fn begin(&mut self) -> usize {
+        self.has_echo = false;
+        self.size = if self.echoes > 0 {
+            1
+        } else {
+            self.size.saturating_mul(2).max(1)
+        };
+        self.size
+    }
 }
 
 impl<K: Key> Group<K> {
@@ -148,6 +204,8 @@ impl<K: Key> Group<K> {
         if self.queue.is_empty() {
             self.stalled_since = Some(now);
         }
+        self.last_arrival = Some(now);
+        self.probes.note_arrival();
         self.queue.push_back(slot);
         Admission::Queue
     }
@@ -171,21 +229,35 @@ impl<K: Key> Group<K> {
             }
             Response::Rejection => self.queue.pop_front().into_iter().collect(),
         };
+        self.probes = Probes::default();
         self.stalled_since = Some(now);
         self.ringing.extend(&released);
         released
     }
 
-    /// The time at which the queued calls are refused; `None` if there are none.
+    /// Returns the queued calls that ring now.
+    fn probe(&mut self, now: Instant) -> Vec<K> {
+        let size = self.probes.begin().min(self.queue.len());
+        let released: Vec<_> = self.queue.drain(..size).collect();
+        self.stalled_since = Some(now);
+        self.ringing.extend(&released);
+        released
+    }
+
+    /// The time of the next probe, or of the refusal; `None` if no call is queued.
     fn deadline(&self) -> Option<Instant> {
         let since = self.stalled_since.filter(|_| !self.queue.is_empty())?;
-        let queued = u32::try_from(self.queue.len()).unwrap_or(u32::MAX);
-        Some(since + WAIT_PER_CALL.saturating_mul(queued).min(MAX_WAIT))
+        if self.probes.prove_loop() {
+            return self.last_arrival;
+        }
+        let quiet_since = since.max(self.last_arrival?);
+        Some((quiet_since + QUIET_TIME).min(since + MAX_WAIT))
     }
 
     /// Returns the queued calls.
     fn declare_loop(&mut self) -> VecDeque<K> {
         self.allowance = 0;
+        self.probes = Probes::default();
         self.suspects.clone_from(&self.ringing);
         std::mem::take(&mut self.queue)
     }
@@ -243,20 +315,72 @@ mod tests {
             self.guard.finish(slot, response, self.now)
         }
 
-        fn wait(&mut self, time: Duration) -> Vec<Slot> {
+        fn wait(&mut self, time: Duration) -> Expired<Slot> {
             self.now += time;
             self.guard.expire(self.now)
+        }
+
+        /// Plays a loop in which each call that rings comes back as `forks` calls after `delay`. Returns the number of
+        /// calls that have rung beyond the limit until the refusal.
+        fn run_loop(&mut self, forks: usize, delay: Duration) -> usize {
+            let end = self.now + 3 * MAX_WAIT;
+            let mut arrivals = VecDeque::from([self.now]);
+            let mut rung = 0;
+            while self.now < end {
+                while arrivals.front().is_some_and(|at| *at <= self.now) {
+                    arrivals.pop_front();
+                    self.calls(forks, Admission::Queue);
+                }
+                let expired = self.wait(Duration::from_millis(100));
+                if !expired.refused.is_empty() {
+                    return rung;
+                }
+                rung += expired.released.len();
+                arrivals.extend(expired.released.iter().map(|_| self.now + delay));
+            }
+            panic!("the loop goes on");
         }
     }
 
     #[test]
-    fn burst_rings_after_a_slow_first_answer() {
+    fn burst_rings_after_the_first_answer() {
         let (mut bench, ringing) = Bench::at_limit();
         let queued = bench.calls(1000, Admission::Queue);
-        assert_eq!(bench.wait(Duration::from_secs(15)), []);
         assert_eq!(bench.finish(ringing[0], Response::Answer), queued);
         bench.calls(1000, Admission::Ring);
-        assert_eq!(bench.wait(MAX_WAIT), []);
+        assert_eq!(bench.wait(MAX_WAIT), Expired::default());
+    }
+
+    #[test]
+    fn burst_drains_although_no_callee_responds() {
+        for size in [1, 2, 1000] {
+            let (mut bench, _) = Bench::at_limit();
+            let queued = bench.calls(size, Admission::Queue);
+            let released = (0..10).flat_map(|_| bench.wait(QUIET_TIME).released);
+            assert_eq!(Vec::from_iter(released), queued);
+            assert_eq!(bench.guard.poll_timeout(), None);
+        }
+    }
+
+    #[test]
+    fn steady_calls_are_no_echo() {
+        let (mut bench, _) = Bench::at_limit();
+        for _ in 0..55 {
+            bench.calls(1, Admission::Queue);
+            assert_eq!(bench.wait(Duration::from_secs(1)).refused, []);
+        }
+    }
+
+    #[test]
+    fn response_forgets_the_echoes() {
+        let (mut bench, ringing) = Bench::at_limit();
+        for slot in &ringing[..5] {
+            for _ in 0..LOOP_ECHOES {
+                let queued = bench.calls(1, Admission::Queue);
+                assert_eq!(bench.wait(QUIET_TIME).released, queued);
+            }
+            bench.finish(*slot, Response::Rejection);
+        }
     }
 
     #[test]
@@ -268,12 +392,10 @@ mod tests {
 
     #[test]
     fn loop_is_refused_and_then_forgotten() {
-        let (mut bench, ringing) = Bench::at_limit();
-        let queued = bench.calls(1, Admission::Queue);
-        assert_eq!(bench.guard.poll_timeout(), Some(bench.now + WAIT_PER_CALL));
-        assert_eq!(bench.wait(WAIT_PER_CALL), queued);
+        let (mut bench, _) = Bench::at_limit();
+        assert_eq!(bench.run_loop(1, Duration::ZERO), usize::from(LOOP_ECHOES));
         bench.calls(1, Admission::Refuse);
-        for slot in ringing {
+        for slot in Vec::from_iter(bench.slots.keys()) {
             bench.finish(slot, Response::Rejection);
         }
         assert!(bench.guard.groups.is_empty() && bench.guard.parties.is_empty());
@@ -281,32 +403,40 @@ mod tests {
     }
 
     #[test]
-    fn forking_loop_is_refused() {
-        let (mut bench, _) = Bench::at_limit();
-        let queued = bench.calls(INITIAL_LIMIT, Admission::Queue);
-        assert_eq!(bench.wait(MAX_WAIT), queued);
+    fn slow_and_forking_loops_are_refused() {
+        for forks in [1, 2, INITIAL_LIMIT] {
+            for seconds in [0, 1, 3, 7] {
+                let (mut bench, _) = Bench::at_limit();
+                let rung = bench.run_loop(forks, Duration::from_secs(seconds));
+                assert!(
+                    rung <= INITIAL_LIMIT,
+                    "{forks} forks after {seconds} s: {rung}"
+                );
+            }
+        }
     }
 
     #[test]
     fn answer_by_the_fallback_of_a_loop_keeps_the_limit() {
         let (mut bench, ringing) = Bench::at_limit();
-        bench.calls(1, Admission::Queue);
-        bench.wait(WAIT_PER_CALL);
-        bench.finish(ringing[INITIAL_LIMIT - 1], Response::Answer);
+        bench.run_loop(1, Duration::ZERO);
+        for slot in &ringing[..=usize::from(LOOP_ECHOES)] {
+            bench.finish(*slot, Response::Answer);
+        }
         bench.calls(1, Admission::Ring);
         bench.calls(1, Admission::Refuse);
     }
 
     #[test]
-    fn cancelled_loop_does_not_grow() {
+    fn cancelled_calls_leave_their_places_empty() {
         let (mut bench, ringing) = Bench::at_limit();
-        let queued = bench.calls(2, Admission::Queue);
+        let queued = bench.calls(3, Admission::Queue);
         for slot in ringing {
             bench.guard.abandon(slot);
         }
         bench.guard.abandon(queued[0]);
-        assert_eq!(bench.wait(WAIT_PER_CALL), [queued[1]]);
-        assert!(bench.guard.groups.is_empty());
+        assert_eq!(bench.wait(QUIET_TIME / 2), Expired::default());
+        assert_eq!(bench.wait(QUIET_TIME / 2).released, [queued[1]]);
     }
 
     #[test]

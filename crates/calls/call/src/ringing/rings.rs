@@ -7,7 +7,7 @@ use slotmap::{Key, SparseSecondaryMap};
 use tandem_model::{Fallback, ReasonCode, RoomName};
 
 use super::failure::Failure;
-use super::loop_guard::{Admission, LoopGuard, Parties, Response};
+use super::loop_guard::{Admission, Expired, LoopGuard, Parties, Response};
 use crate::RingOutcome;
 
 /// The callers `K` that wait for callees. Each has at most one ring, which has the steps `S`, and may be won by a branch
@@ -212,11 +212,13 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
         self.outputs.extend(target.map(RingsOutput::Dismiss));
     }
 
-    /// Returns the callers that have been queued in vain. Each must [`Self::take_queued`] its ring, and fail as part of a
-    /// loop. There is no output.
+    /// Starts some queued rings, to see whether they lead back here. Returns the callers whose rings have done so. Each must
+    /// [`Self::take_queued`] its ring, and fail as part of a loop.
     #[must_use]
     pub fn handle_timeout(&mut self, now: Instant) -> Vec<K> {
-        self.loop_guard.expire(now)
+        let Expired { released, refused } = self.loop_guard.expire(now);
+        self.launch_queued(released);
+        refused
     }
 
     /// Forgets a ring that [`Self::handle_timeout`] has refused. `None` if its caller has ended since.
@@ -269,7 +271,12 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
 
     /// Starts the queued rings that the response to this caller has shown to be no loop.
     fn release_queued(&mut self, caller: K, response: Response, now: Instant) {
-        for released in self.loop_guard.finish(caller, response, now) {
+        let released = self.loop_guard.finish(caller, response, now);
+        self.launch_queued(released);
+    }
+
+    fn launch_queued(&mut self, callers: Vec<K>) {
+        for released in callers {
             if let Some(ring) = self.take_if(released, State::is_queued)
                 && let State::Queued(steps) = ring.state
             {

@@ -282,7 +282,9 @@ impl World {
 
     fn advance(&mut self, now: Instant) {
         self.now = self.now.max(now);
-        for slot in self.rings.handle_timeout(self.now) {
+        let refused = self.rings.handle_timeout(self.now);
+        self.carry_out();
+        for slot in refused {
             let awaited = self.callers[slot]
                 .awaited
                 .take()

@@ -1,11 +1,9 @@
-use std::time::Duration;
-
 use slotmap::{DefaultKey as Slot, SlotMap};
 use tandem_model::{PhoneNumber, ProjectId, TrunkId};
 
 use super::RingsOutput::{Cancel, Dismiss, Start};
 use super::*;
-use crate::ringing::loop_guard::INITIAL_LIMIT;
+use crate::ringing::loop_guard::{INITIAL_LIMIT, LOOP_ECHOES, QUIET_TIME};
 
 /// Steps and branches are the name of the callee.
 type Name = &'static str;
@@ -186,11 +184,17 @@ fn queued_caller_that_hangs_up_never_rings() {
 #[test]
 fn loop_is_refused_although_its_calls_ring_out() {
     let (mut bench, first, queued) = Bench::with_queue();
+    let mut queued = Vec::from(queued);
     bench.outcome(first, 1, Err(NO_ANSWER));
     bench.expect(&[]);
     assert!(bench.rings.poll_timeout().is_some());
-    let later = bench.now + Duration::from_secs(6);
-    assert_eq!(bench.rings.handle_timeout(later), queued);
+    for sequence in (33..).take(LOOP_ECHOES.into()) {
+        bench.now += QUIET_TIME;
+        assert_eq!(bench.rings.handle_timeout(bench.now), []);
+        bench.expect(&[Start(queued.remove(0), sequence, "ann")]);
+        queued.extend(bench.call(true));
+    }
+    assert_eq!(bench.rings.handle_timeout(bench.now), queued);
     assert_eq!(bench.rings.take_queued(queued[0]), Some(Purpose::Rule));
     assert!(!bench.rings.involves(queued[0]));
     bench.expect(&[]);

@@ -305,9 +305,11 @@ fn handle_outcome(
     }
 }
 
-/// Fails the rings that have been queued in vain.
+/// Starts the queued rings that test for a loop, and fails those of a loop.
 pub(crate) fn refuse_loops(cx: &mut CallContext<'_>) {
-    for slot in cx.ringing.rings.handle_timeout(cx.now) {
+    let refused = cx.ringing.rings.handle_timeout(cx.now);
+    carry_out(None, cx);
+    for slot in refused {
         cx.with_call(slot, |call, cx| {
             tracing::debug!(call = %call.id, "call is taken for part of a loop");
             if let Some(Purpose::Dial) = cx.ringing.rings.take_queued(slot) {
