@@ -52,6 +52,7 @@ pub(crate) enum Command {
     Signal(LegId, Toward, Option<Signal>),
     SuppressNoise(LegId),
     AwaitSpeech(LegId),
+    AwaitSound(LegId),
     AwaitBeep(LegId, Duration),
     DetectMachine(LegId, Box<MachineDetection>),
     /// Report the utterances of the peer, or stop that.
@@ -108,6 +109,7 @@ impl Command {
             | Self::Signal(leg, ..)
             | Self::SuppressNoise(leg)
             | Self::AwaitSpeech(leg)
+            | Self::AwaitSound(leg)
             | Self::AwaitBeep(leg, _)
             | Self::DetectMachine(leg, _)
             | Self::Listen(leg, _)

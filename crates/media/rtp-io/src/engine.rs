@@ -304,6 +304,7 @@ impl Engine {
                 self.with(leg, |leg| leg.transcoder_mut().suppress_noise())
             }
             Command::AwaitSpeech(leg) => self.with(leg, Leg::await_speech),
+            Command::AwaitSound(leg) => self.with(leg, Leg::await_sound),
             Command::AwaitBeep(leg, duration) => {
                 self.with(leg, |leg| leg.await_beep(duration, now))
             }

@@ -37,7 +37,8 @@ pub enum MediaEvent {
     PlaybackDone(u32),
     /// All keys of [`Media::dial`](crate::Media::dial) have been sent.
     Dialled,
-    /// The peer was sent speech of its room, after [`Media::await_speech`](crate::Media::await_speech).
+    /// The peer was sent speech of its room, after [`Media::await_speech`](crate::Media::await_speech). Also reports the sound of
+    /// [`Media::await_sound`](crate::Media::await_sound).
     SpeechSent,
     /// The peer sends a payload type that was not negotiated. Reported again only for another payload type.
     OtherPayloadType(u8),

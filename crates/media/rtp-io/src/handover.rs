@@ -209,7 +209,7 @@ impl Kind {
             Command::Signal(_, Toward::Peer, _) => Self::SignalToPeer,
             Command::Signal(_, Toward::Room, _) => Self::SignalToRoom,
             Command::SuppressNoise(_) => Self::Noise,
-            Command::AwaitSpeech(_) => Self::Speech,
+            Command::AwaitSpeech(_) | Command::AwaitSound(_) => Self::Speech,
             Command::AwaitBeep(..) => Self::Beep,
             Command::DetectMachine(..) => Self::Machine,
             Command::Listen(..) => Self::Listen,
@@ -274,6 +274,7 @@ mod tests {
             | Command::Signal(..)
             | Command::SuppressNoise(_)
             | Command::AwaitSpeech(_)
+            | Command::AwaitSound(_)
             | Command::AwaitBeep(..)
             | Command::DetectMachine(..)
             | Command::Listen(..)

@@ -240,6 +240,12 @@ impl Media {
         self.send(leg, Command::AwaitSpeech(leg));
     }
 
+    /// Like [`Self::await_speech`], whose request it replaces, but the room's audio also counts while the peer hears music
+    /// or a prompt in its place. This request does not expire.
+    pub fn await_sound(&self, leg: LegId) {
+        self.send(leg, Command::AwaitSound(leg));
+    }
+
     /// Asks for one [`MediaEvent::Beep`](crate::MediaEvent::Beep) if the peer sends a beep within `duration`. No audio is
     /// held back for that.
     pub fn await_beep(&self, leg: LegId, duration: Duration) {

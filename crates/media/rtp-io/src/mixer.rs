@@ -129,7 +129,8 @@ impl Mixer {
         let Some(unheard) = listener.unheard() else {
             return;
         };
-        if listener.transcoder().is_prompting() {
+        let is_prompting = listener.transcoder().is_prompting();
+        if is_prompting && !listener.awaits_sound() {
             return;
         }
         self.mix.begin(self.mix.rate());
@@ -142,6 +143,9 @@ impl Mixer {
             }
         }
         let listener = &mut legs[index];
+        if is_prompting {
+            return listener.note_unsent_audio(&self.mix.minus(None));
+        }
         if self.mix.voices() == 0 || listener.is_deaf() {
             return listener.send_frame(None);
         }
@@ -167,8 +171,14 @@ impl Mixer {
             audience.encode(&self.mix);
         }
         for (leg, own) in legs.iter_mut().zip(&self.voices) {
+            if !leg.hears_mix() || leg.unheard().is_some() {
+                continue;
+            }
             // The peer hears the prompt instead of the room.
-            if leg.transcoder().is_prompting() || !leg.hears_mix() || leg.unheard().is_some() {
+            if leg.transcoder().is_prompting() {
+                if leg.awaits_sound() {
+                    leg.note_unsent_audio(&self.mix.minus(own.as_deref()));
+                }
                 continue;
             }
             // In the echo room, the peer's own voice stays in its mix.

@@ -56,8 +56,30 @@ impl SentAudio {
     pub(crate) fn await_speech(&mut self, codec: Codec) {
         self.search = Some(Box::new(SpeechSearch {
             decoder: Decoder::without_concealment(codec),
-            examined: 0,
+            goal: Goal::Speech { examined: 0 },
         }));
+    }
+
+    pub(crate) fn await_sound(&mut self, codec: Codec) {
+        self.search = Some(Box::new(SpeechSearch {
+            decoder: Decoder::without_concealment(codec),
+            goal: Goal::Sound,
+        }));
+    }
+
+    /// Whether the audio of the room counts although the peer hears something else.
+    pub(crate) fn awaits_sound(&self) -> bool {
+        self.search
+            .as_ref()
+            .is_some_and(|search| matches!(search.goal, Goal::Sound))
+    }
+
+    /// Looks for the awaited sound in 20 ms of the room that the peer is not sent.
+    pub(crate) fn examine_unsent(&mut self, samples: &[i16]) {
+        if self.awaits_sound() && level_below(samples) <= SPEECH_BELOW {
+            self.has_found_speech = true;
+            self.search = None;
+        }
     }
 
     /// Looks for speech in a payload of any length, if speech is awaited.
@@ -65,9 +87,15 @@ impl SentAudio {
         let Some(search) = &mut self.search else {
             return;
         };
-        search.examined += 1;
         self.has_found_speech = search.has_speech(codec, payload);
-        if self.has_found_speech || search.examined >= MAX_EXAMINED {
+        let has_expired = match &mut search.goal {
+            Goal::Speech { examined } => {
+                *examined += 1;
+                *examined >= MAX_EXAMINED
+            }
+            Goal::Sound => false,
+        };
+        if self.has_found_speech || has_expired {
             self.search = None;
         }
     }
@@ -81,7 +109,14 @@ impl SentAudio {
 /// The payloads are decoded again, because a gateway only forwards those of a room on another node.
 struct SpeechSearch {
     decoder: Decoder,
-    examined: u16,
+    goal: Goal,
+}
+
+enum Goal {
+    /// Speech that the peer is sent, with the number of payloads that had none.
+    Speech { examined: u16 },
+    /// Any sound of the room, also behind music.
+    Sound,
 }
 
 impl SpeechSearch {
@@ -156,6 +191,23 @@ mod tests {
             let read = sent.report().expect("a report");
             assert_eq!((read.lost, read.round_trip_us), (expected, None));
         }
+    }
+
+    #[test]
+    fn unsent_audio_counts_only_as_sound() {
+        let loud = [4_000; 160];
+        let mut sent = SentAudio::default();
+        sent.await_speech(Codec::Pcmu);
+        sent.examine_unsent(&loud);
+        assert!(!sent.take_speech());
+        sent.await_sound(Codec::Pcmu);
+        for _ in 0..=MAX_EXAMINED {
+            sent.examine(Codec::Pcmu, &[]);
+        }
+        sent.examine_unsent(&[0; 160]);
+        assert!(!sent.take_speech());
+        sent.examine_unsent(&loud);
+        assert!(sent.take_speech());
     }
 
     #[test]

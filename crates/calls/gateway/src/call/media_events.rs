@@ -31,8 +31,10 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
             });
         }
         MediaEvent::SpeechSent => {
-            call.parts.hold_music.handle_sound();
             call.parts.details.handle_speech(&call.id, cx.services);
+            if call.parts.hold_music.handle_sound(cx.now) {
+                call.drive(cx);
+            }
         }
         // Before the ACK, the ACK timeout ends the call.
         MediaEvent::Silent(_) if cx.calls.awaits_first_ack(&call.side) => {}

@@ -256,13 +256,17 @@ impl Leg {
 
     /// Sends a frame of the speaker. `voice` is the decoded `input`; `None` is silence.
     fn hear(&mut self, speaker: &Self, input: &InputFrame, voice: Option<PcmFrame>) {
-        if !self.lead.admit(self.hears_own_audio()) {
-            return;
-        }
         let is_unheard = self
             .unheard()
             .is_some_and(|legs| legs.contains(&speaker.id));
-        let Some(voice) = voice.filter(|_| !self.sending.is_deaf && !is_unheard) else {
+        let voice = voice.filter(|_| !self.sending.is_deaf && !is_unheard);
+        if !self.lead.admit(self.hears_own_audio()) {
+            if let Some(voice) = &voice {
+                self.note_unsent_audio(voice);
+            }
+            return;
+        }
+        let Some(voice) = voice else {
             return self.send_frame(None);
         };
         if let InputFrame::Payload(payload) = input

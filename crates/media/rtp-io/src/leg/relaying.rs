@@ -180,7 +180,13 @@ impl Leg {
         let is_playable = frame.kind == relay::Kind::Audio
             && frame.format.codec == self.stream.codec
             && self.may_send();
-        if !is_playable || self.hears_own_audio() {
+        if !is_playable {
+            return;
+        }
+        if self.hears_own_audio() {
+            if self.awaits_sound() {
+                self.note_room_audio(&frame.payload);
+            }
             return;
         }
         self.note_room_audio(&frame.payload);

@@ -169,6 +169,30 @@ impl Leg {
             .await_speech(self.stream.codec);
     }
 
+    /// Begins to look for any sound of the room, also while the peer hears music in its place.
+    pub(crate) fn await_sound(&mut self) {
+        self.sending
+            .audio
+            .get_or_insert_default()
+            .await_sound(self.stream.codec);
+    }
+
+    pub(crate) fn awaits_sound(&self) -> bool {
+        !self.sending.is_deaf
+            && self
+                .sending
+                .audio
+                .as_deref()
+                .is_some_and(SentAudio::awaits_sound)
+    }
+
+    /// Notes 20 ms of the room that the peer would hear without its music or prompt.
+    pub(crate) fn note_unsent_audio(&mut self, samples: &[i16]) {
+        if let Some(audio) = &mut self.sending.audio {
+            audio.examine_unsent(samples);
+        }
+    }
+
     /// Whether the awaited speech was sent. Returns `true` once.
     pub(crate) fn take_speech_sent(&mut self) -> bool {
         self.sending
