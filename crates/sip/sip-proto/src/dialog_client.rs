@@ -3,6 +3,7 @@
 //! The *token* is a number chosen by the transaction user. The endpoint repeats it in the events of each request, so
 //! that they can be routed back here.
 
+use std::borrow::Cow;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -39,7 +40,7 @@ pub struct DialogRequest {
     /// Extra header fields. The dialog adds its own, including Contact.
     pub headers: Vec<(String, String)>,
     /// Content type and body.
-    pub body: Option<(&'static str, Bytes)>,
+    pub body: Option<(Cow<'static, str>, Bytes)>,
 }
 
 /// A request that waits for its final response.
@@ -142,6 +143,13 @@ impl DialogClient {
     /// Sets the credentials that answer challenges from now on.
     pub fn log_in(&mut self, login: Login) {
         self.digest = Some(DigestClient::new(login));
+    }
+
+    /// The request that waits for the final response of this transaction. It tells requests of one method apart.
+    #[must_use]
+    pub fn pending_request(&self, tx: ClientTx) -> Option<&DialogRequest> {
+        let open = self.open.iter().find(|open| open.tx == tx)?;
+        Some(&open.request)
     }
 
     /// Whether a re-INVITE of ours is pending. An INVITE from the peer must get 491 meanwhile (RFC 3261 §14.2).

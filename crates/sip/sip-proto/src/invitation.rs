@@ -104,7 +104,10 @@ impl Invitation {
                 .into_iter()
                 .chain(self.headers.iter().cloned())
                 .collect(),
-            body: self.body.clone(),
+            body: self
+                .body
+                .clone()
+                .map(|(content_type, body)| (content_type.into(), body)),
             token,
             host: self.host.clone(),
             max_forwards: None,

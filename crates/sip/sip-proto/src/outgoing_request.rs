@@ -1,3 +1,5 @@
+use std::borrow::Cow;
+
 use bytes::Bytes;
 
 use crate::build::Builder;
@@ -17,7 +19,7 @@ pub struct OutgoingRequest {
     /// All other header fields, in order. The values are octets for the same reason.
     pub headers: Vec<(String, Vec<u8>)>,
     /// Content type and body.
-    pub body: Option<(&'static str, Bytes)>,
+    pub body: Option<(Cow<'static, str>, Bytes)>,
     /// Chosen by the user to recognise the events of this transaction.
     pub token: u64,
     /// The host name of this node in Via.
@@ -47,7 +49,7 @@ impl OutgoingRequest {
 
     #[must_use]
     pub fn with_body(mut self, content_type: &'static str, body: Bytes) -> Self {
-        self.body = Some((content_type, body));
+        self.body = Some((content_type.into(), body));
         self
     }
 
@@ -110,7 +112,7 @@ impl OutgoingRequest {
         let body = self
             .body
             .as_ref()
-            .map(|(content_type, body)| (*content_type, &body[..]));
+            .map(|(content_type, body)| (&**content_type, &body[..]));
         builder.finish(body)
     }
 

@@ -295,7 +295,8 @@ impl Uac {
     ) {
         if let Some(attempt) = self.attempt.take() {
             let (mut ack, to) = answered.dialog.ack(answered.sequence);
-            ack.body = Some(answer);
+            let (content_type, body) = answer;
+            ack = ack.with_body(content_type, body);
             endpoint.acknowledge(attempt.tx, answered.dialog.remote_tag(), &ack, to);
             endpoint.release_call(attempt.tx, self.digest.as_ref(), now);
         }

@@ -250,7 +250,7 @@ fn refresh(
             ("Session-Expires".to_owned(), asked.value()),
             ("Supported".to_owned(), "timer".to_owned()),
         ],
-        body: offer.map(|offer| ("application/sdp", Bytes::from(offer))),
+        body: offer.map(|offer| ("application/sdp".into(), Bytes::from(offer))),
     })
 }
 

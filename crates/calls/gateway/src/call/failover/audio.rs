@@ -311,6 +311,6 @@ pub(super) fn reinvite(offer: String, session_expires: Option<&str>) -> DialogRe
         headers: headers
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .collect(),
-        body: Some(("application/sdp", offer.into())),
+        body: Some(("application/sdp".into(), offer.into())),
     }
 }

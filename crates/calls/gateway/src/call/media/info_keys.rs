@@ -64,6 +64,6 @@ fn info(key: char) -> DialogRequest {
     DialogRequest {
         method: Method::Info,
         headers: Vec::new(),
-        body: Some(("application/dtmf-relay", body.into())),
+        body: Some(("application/dtmf-relay".into(), body.into())),
     }
 }

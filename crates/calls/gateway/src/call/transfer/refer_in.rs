@@ -310,7 +310,7 @@ pub(super) fn notify(status: u16, is_last: bool, id: Option<u32>) -> DialogReque
     DialogRequest {
         method: Method::Notify,
         headers: headers.into(),
-        body: Some((SIPFRAG, line.into())),
+        body: Some((SIPFRAG.into(), line.into())),
     }
 }
 
