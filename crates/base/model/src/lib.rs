@@ -16,11 +16,13 @@ mod callback_url;
 mod clock;
 mod conference;
 mod conversation;
+mod dial_through;
 mod dialtone;
 mod erasure;
 mod header_rules;
 mod hold;
 mod id;
+mod info_types;
 mod media;
 mod number;
 mod number_block;
@@ -85,6 +87,7 @@ pub use id::{
     AccountId, ApiKeyForm, ApiKeyId, CallId, DispatchId, DispatchRuleId, EventId, IdSuffix,
     InvalidId, JobId, JoinTokenId, ParticipantSid, RoomSid, TrackId, TrunkId, WebhookId, WorkerId,
 };
+pub use info_types::InfoTypes;
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
 pub use number_block::{InvalidBlock, NumberBlock, Stem, StemForm, number_keys};

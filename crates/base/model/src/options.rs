@@ -7,8 +7,8 @@ use std::time::Duration;
 use struct_patch::Patch;
 
 use crate::{
-    AllowedAddress, CallerPattern, CountryCode, DigestOffer, HeaderRules, ReceivedFormat,
-    Registration, Residency, TrunkId, TrunkProfile, UsageLimits,
+    AllowedAddress, CallerPattern, CountryCode, DigestOffer, HeaderRules, InfoTypes,
+    ReceivedFormat, Registration, Residency, TrunkId, TrunkProfile, UsageLimits,
 };
 
 /// Settings of a dispatch rule that LiveKit's API does not have.
@@ -90,6 +90,8 @@ pub struct TrunkOptions {
     pub refer_trunk: Option<TrunkId>,
     /// This node's host name in Via and Contact of the trunk's calls; empty uses the configured one.
     pub advertised_host: Box<str>,
+    /// The content types of INFO requests with data; `None` for the default. A rule or a request may replace them.
+    pub info_types: Option<InfoTypes>,
     /// Digits in front of international numbers in place of `+`, such as `00`; empty means none.
     pub international_prefix: Box<str>,
     /// The country in whose national form the carrier writes numbers; `None` reads none. Inbound trunks only.

@@ -367,6 +367,10 @@ reasons! {
     StreamUnknownMessages = "stream-unknown-messages", Application, "The bot of a media stream has sent only messages that mean nothing in the stream's format, so the caller has heard nothing.", "Check that the bot uses the stream's format. In Twilio's, audio has the event media.";
     /// The transfer of a Refer verb was not allowed, was rejected, or did not reach its target.
     ReferFailed = "refer-failed", Nobody, "The transfer of a Refer verb was not allowed, was rejected, or did not reach its target.", "Look at the transfers and the other notices in the call's record. After 403, 405, 501 or 603, allow REFER at the PBX or the carrier, or use a Dial verb.";
+    /// An INFO of the peer had data that was not passed to the room.
+    InfoRefused = "info-refused", Caller, "An INFO of the peer had data that was not passed to the room. The response says why: 415 for its type, 413 for its size, 400 if it is not text, 403 if it has a hidden number, and 500 if it came too fast or before the call was in its room.", "Read the response in the call's trace. To accept another type, add it to info_types of the trunk, or to tandem.info.types of the rule.";
+    /// A rule that forwards to the dialled number has matched a caller that its trunk does not identify.
+    OpenRelay = "open-relay", Caller, "The rule forwards to the dialled number, but the caller's trunk has identified it neither by a password nor by its address.", "If the caller is your PBX, give its inbound trunk a password, or list its own addresses in place of a network such as 0.0.0.0/0, and name that trunk in the rule.";
 }
 
 impl ReasonCode {

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use crate::{Attributes, DispatchRuleSpec, Fallback, RuleKind, attribute};
+use crate::{Attributes, DispatchRuleSpec, Fallback, RoutingPolicy, RuleKind, attribute};
 
 /// Whom the callers of a rule reach, unless its routing callback decides otherwise.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,7 +23,7 @@ pub enum DestinationKind {
     Twiml,
     /// Accounts, separated by commas.
     Phone,
-    /// The number to which calls are forwarded.
+    /// The number to which calls are forwarded, or [`RoutingPolicy::DIALLED`].
     Number,
     /// The name of a room, or a prefix with `*`.
     Room,
@@ -87,6 +87,9 @@ impl RuleDestination {
             Fallback::Account(user) => Some(Self::new(DestinationKind::Phone, &**user)),
             Fallback::Number(number, _) => {
                 Some(Self::new(DestinationKind::Number, number.as_str()))
+            }
+            Fallback::Dialled(_) => {
+                Some(Self::new(DestinationKind::Number, RoutingPolicy::DIALLED))
             }
             Fallback::Agent(_) | Fallback::Room(_) => None,
         }

@@ -23,6 +23,8 @@ pub struct Routed {
     pub pin: PinInput,
     /// The room, with `*` in place of a random suffix; `None` if the call enters none.
     pub room: Option<String>,
+    /// The rule forwards to the dialled number, but the trunk has not identified the caller.
+    is_open_relay: bool,
 }
 
 impl Routing {
@@ -99,8 +101,10 @@ impl Routing {
     #[must_use]
     pub fn decide(&self, attempt: &Attempt<'_>) -> Routed {
         let decision = self.matcher.evaluate(attempt).cloned();
+        let is_open_relay = matches!(&decision.verdict, Verdict::Enter(rule)
+            if rule.spec.is_open_relay_for(decision.trunk.as_deref(), attempt.source));
         let room = match &decision.verdict {
-            Verdict::Enter(rule) if refusal_status(rule).is_some() => None,
+            Verdict::Enter(rule) if is_open_relay || refusal_status(rule).is_some() => None,
             Verdict::Enter(rule) => room_pattern(rule, attempt),
             Verdict::AskPin(_) | Verdict::Challenge | Verdict::Refuse(_) => None,
         };
@@ -108,6 +112,7 @@ impl Routing {
             decision,
             pin: attempt.pin,
             room,
+            is_open_relay,
         }
     }
 }
@@ -150,6 +155,7 @@ impl Routed {
             Verdict::Enter(rule) if refusal_status(rule).is_some() => {
                 Some(ReasonCode::RefusedByRule)
             }
+            Verdict::Enter(_) if self.is_open_relay => Some(ReasonCode::OpenRelay),
             Verdict::Enter(_) if self.room.is_none() => Some(ReasonCode::BadRoomName),
             Verdict::Enter(_) | Verdict::AskPin(_) | Verdict::Challenge => None,
         }
@@ -168,6 +174,7 @@ impl Routed {
         match &self.decision.verdict {
             Verdict::Refuse(refusal) => refusal.status(),
             Verdict::Challenge => 407,
+            Verdict::Enter(_) if self.is_open_relay => 403,
             Verdict::Enter(rule) if self.room.is_none() => refusal_status(rule).unwrap_or(480),
             Verdict::Enter(_) | Verdict::AskPin(_) => 200,
         }

@@ -17,9 +17,9 @@ use crate::object::stamps;
 use crate::route_graph::{RouteGraph, check_deletions};
 use crate::rule_work::object_work;
 use crate::validate::{
-    check_account, check_attributes, check_auth, check_inbound, check_new_route_set,
-    check_new_webhook, check_outbound, check_route, check_rule, check_rule_claims,
-    check_rule_headers, check_trunk_claims, check_url_tokens,
+    check_account, check_attributes, check_auth, check_dial_through, check_inbound,
+    check_new_route_set, check_new_webhook, check_outbound, check_route, check_rule,
+    check_rule_claims, check_rule_headers, check_trunk_claims, check_url_tokens,
 };
 use crate::{Draft, Event, Object, ProjectCatalog, Refusal, texts};
 
@@ -45,14 +45,34 @@ pub struct Problem {
 ///
 /// Only the final state must be free of conflicts, so two trunks may swap their numbers. References to trunks are not
 /// checked: stored rules outlive their trunks, and a rollback must be able to restore them. Only the targets of
-/// the draft's route sets must exist.
+/// the draft's route sets must exist, and the trunks of a rule that forwards to the dialled number.
 ///
 /// # Errors
 /// One [`Problem`] for each object that is invalid or conflicts with another; never an empty list.
 pub fn plan(catalog: &ProjectCatalog, draft: &Draft, now: Timestamp) -> Result<Plan, Vec<Problem>> {
-    plan_with(catalog, draft, now, |object| {
+    let plan = plan_with(catalog, draft, now, |object| {
         check_attributes(catalog, object)
-    })
+    })?;
+    let problems = open_relays(catalog, &plan.catalog, draft);
+    if problems.is_empty() {
+        Ok(plan)
+    } else {
+        Err(problems)
+    }
+}
+
+/// Checks the draft's rules that forward to the dialled number in the final state, so that a rule may precede its trunk.
+fn open_relays(before: &ProjectCatalog, after: &ProjectCatalog, draft: &Draft) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (index, object) in draft.put.iter().enumerate() {
+        if let Object::DispatchRule(rule) = object
+            && let stored = before.dispatch_rule(&rule.id).map(|stored| &stored.spec)
+            && let Err(refusal) = check_dial_through(after, &rule.spec, stored)
+        {
+            problems.push(Problem { index, refusal });
+        }
+    }
+    problems
 }
 
 /// Like [`plan()`] for objects from the history, whose attributes are restored even if this release would reject them.

@@ -34,13 +34,15 @@ fn generated_code_is_current() {
 }
 
 /// Settings in attributes, as beginnings of `name=value`. A release that does not know one would store and ignore it.
-const ATTRIBUTE_SETTINGS: [&str; 6] = [
+const ATTRIBUTE_SETTINGS: [&str; 8] = [
     "tandem.ring.",
     "tandem.wait.fallback=account:",
     "tandem.route.",
     "tandem.stream.",
     "tandem.voice.",
     "tandem.agent.",
+    "tandem.info.",
+    "tandem.route.forward=number:dial",
 ];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.

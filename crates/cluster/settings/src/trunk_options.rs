@@ -6,8 +6,8 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_model::{
-    AllowedDestinations, CallerPattern, CountryCode, DigestOffer, Quota, Registration, Residency,
-    TrunkId, TrunkOptions, TrunkOptionsUpdate, UsageLimits,
+    AllowedDestinations, CallerPattern, CountryCode, DigestOffer, InfoTypes, Quota, Registration,
+    Residency, TrunkId, TrunkOptions, TrunkOptionsUpdate, UsageLimits,
 };
 use tandem_wire::{admin, livekit as wire};
 
@@ -37,6 +37,11 @@ macro_rules! read_common_fields {
                 .map(read_refer_trunk)
                 .transpose()?,
             advertised_host: $message.advertised_host.as_deref().map(Into::into),
+            info_types: $message
+                .info_types
+                .as_deref()
+                .map(read_info_types)
+                .transpose()?,
             international_prefix: $message.international_prefix.as_deref().map(Into::into),
             limits: $message.limits.as_ref().map(read_limits).transpose()?,
             ..TrunkOptionsUpdate::default()
@@ -87,6 +92,7 @@ pub(crate) fn write_inbound_fields(options: &TrunkOptions) -> wire::SipInboundTr
     wire::SipInboundTrunkInfo {
         refer_trunk_id: options.refer_trunk.as_ref().map(ToString::to_string),
         advertised_host: unless_empty(&options.advertised_host),
+        info_types: options.info_types.as_ref().map(ToString::to_string),
         international_prefix: unless_empty(&options.international_prefix),
         limits: write_limits(&options.limits),
         regions: options.residency.names(),
@@ -102,6 +108,7 @@ pub(crate) fn write_outbound_fields(options: &TrunkOptions) -> wire::SipOutbound
     wire::SipOutboundTrunkInfo {
         refer_trunk_id: options.refer_trunk.as_ref().map(ToString::to_string),
         advertised_host: unless_empty(&options.advertised_host),
+        info_types: options.info_types.as_ref().map(ToString::to_string),
         international_prefix: unless_empty(&options.international_prefix),
         limits: write_limits(&options.limits),
         health_interval: options.health_interval.map(write_duration),
@@ -242,6 +249,12 @@ fn write_registration(registration: &Registration) -> wire::SipRegistration {
 
 fn read_number_country(code: &str) -> Result<Option<CountryCode>> {
     parse_or_none("number_country", code, CountryCode::try_new)
+}
+
+fn read_info_types(text: &str) -> Result<Option<InfoTypes>> {
+    parse_or_none("info_types", text, |text| {
+        InfoTypes::try_new(text).map_err(|remedy| format!("{text:?}: {remedy}"))
+    })
 }
 
 fn read_refer_trunk(id: &str) -> Result<Option<TrunkId>> {

@@ -37,6 +37,7 @@ fn text(field: &str) -> &'static str {
         }
         "source_ip" => "192.0.2.1",
         "digests" => "sha-256",
+        "info_types" => "text/plain",
         "failover_statuses" => "503",
         "preset" => tandem_model::Preset::NAMES[0],
         "number_format" | "caller_format" => tandem_model::NumberFormat::NAMES[0],

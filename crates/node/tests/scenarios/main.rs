@@ -41,6 +41,7 @@ mod otlp;
 mod outbound;
 mod overload;
 mod panics;
+mod pbx;
 mod peers;
 mod private_data;
 mod privileges;

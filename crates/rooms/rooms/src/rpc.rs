@@ -69,29 +69,33 @@ impl RpcRequest {
         })
     }
 
-    /// The acknowledgement and the response, which the phone with this identity sends in this order.
+    /// The acknowledgement, which the phone with this identity sends at once.
     #[must_use]
-    pub fn answers(&self, identity: &str, result: Result<String, RpcError>) -> [Data; 2] {
+    pub fn ack(&self, identity: &str) -> Data {
         let ack = wire::RpcAck {
             request_id: self.id.clone(),
         };
+        self.answer(identity, Value::RpcAck(ack.encode_to_vec()))
+    }
+
+    /// The response, which follows the acknowledgement.
+    #[must_use]
+    pub fn response(&self, identity: &str, result: Result<String, RpcError>) -> Data {
         let response = wire::RpcResponse {
             request_id: self.id.clone(),
             value: Some(response_value(result)),
         };
-        let values = [
-            Value::RpcAck(ack.encode_to_vec()),
-            Value::RpcResponse(response.encode_to_vec()),
-        ];
-        values.map(|value| {
-            let packet = wire::DataPacket {
-                participant_identity: identity.to_owned(),
-                destination_identities: vec![self.requester.to_string()],
-                value: Some(value),
-                ..wire::DataPacket::default()
-            };
-            Data::to_one(&self.requester, packet.encode_to_vec().into())
-        })
+        self.answer(identity, Value::RpcResponse(response.encode_to_vec()))
+    }
+
+    fn answer(&self, identity: &str, value: Value) -> Data {
+        let packet = wire::DataPacket {
+            participant_identity: identity.to_owned(),
+            destination_identities: vec![self.requester.to_string()],
+            value: Some(value),
+            ..wire::DataPacket::default()
+        };
+        Data::to_one(&self.requester, packet.encode_to_vec().into())
     }
 }
 

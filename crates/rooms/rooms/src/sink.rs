@@ -6,11 +6,13 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use prost::Message as _;
 use tandem_model::{
     Attributes, OtherParty, ParticipantSid, ReasonCode, Residency, SpeechEvent, TrackId,
 };
 use tandem_room::{Departure, JoinError, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
+use tandem_wire::livekit_rtc as wire;
 
 use crate::Checkpoint;
 
@@ -104,6 +106,38 @@ impl Data {
             is_sensitive: false,
             to: vec![identity.into()],
         }
+    }
+
+    /// A reliable message for all other participants, or if it `is_sensitive` for those that may receive the input of calls.
+    #[must_use]
+    pub fn to_all(packet: Bytes, is_sensitive: bool) -> Self {
+        Self {
+            from: Sender::default(),
+            packet,
+            is_reliable: true,
+            key: None,
+            is_sensitive,
+            to: Vec::new(),
+        }
+    }
+
+    /// Like [`Self::to_all`], for a payload that a phone publishes. Clients get it as the event `data_received`.
+    #[must_use]
+    pub fn from_phone(phone: &Sender, topic: &str, payload: Vec<u8>, is_sensitive: bool) -> Self {
+        let user = wire::UserPacket {
+            participant_sid: phone.sid.to_string(),
+            participant_identity: phone.identity.to_string(),
+            topic: Some(topic.to_owned()),
+            payload,
+            ..wire::UserPacket::default()
+        };
+        let packet = wire::DataPacket {
+            participant_sid: phone.sid.to_string(),
+            participant_identity: phone.identity.to_string(),
+            value: Some(wire::data_packet::Value::User(user)),
+            ..wire::DataPacket::default()
+        };
+        Self::to_all(packet.encode_to_vec().into(), is_sensitive)
     }
 
     /// A reliable message from this participant to a caller.

@@ -47,6 +47,13 @@ const SECURITY: Setting[] = [
   },
 ];
 
+const INFO_TYPES: Setting = {
+  name: "info_types",
+  label: "Data in SIP INFO",
+  unset: "application/json",
+  hint: "The content types that peers and agents may exchange, separated by commas, or none.",
+};
+
 const DESTINATIONS: Setting = {
   name: "allowed_destinations",
   label: "Allowed destinations",
@@ -239,6 +246,7 @@ export const INBOUND_TRUNK: Kind = {
       hint: "A host name in the carrier's certificate, for TLS connections that Tandem opens during a call.",
     },
     {name: "krisp_enabled", label: "Remove background noise", type: "flag"},
+    INFO_TYPES,
     REGIONS,
     ...LIMITS,
     DTLS,
@@ -273,6 +281,7 @@ export const OUTBOUND_TRUNK: Kind = {
     },
     {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
     {name: "source_ip", label: "Source IP address", hint: "For a carrier that admits only one of your addresses."},
+    INFO_TYPES,
     ...SECURITY,
     ...LIMITS,
     {

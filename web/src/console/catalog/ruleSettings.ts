@@ -69,6 +69,13 @@ const AGENT_SETTINGS: Setting[] = [
     options: {"": "Default", caller: "As much as the caller hears", full: "Full band"},
     hint: "The frequencies that an agent sends. By default, as much as the caller hears.",
   },
+  {
+    ...AGENT,
+    name: "tandem.info.types",
+    label: "Data in SIP INFO",
+    offeredFor: ["agent", "room"],
+    hint: "The content types that the caller and agents may exchange, or none. By default, those of the trunk.",
+  },
 ];
 
 const RING: Partial<Setting> = {parent: "attributes", group: "Phone options", offeredFor: ["phone"]};
@@ -246,7 +253,7 @@ const ROUTING: Setting[] = [
     label: "Forward to",
     neededBy: "number",
     offeredFor: [],
-    hint: "A phone number, such as +15105550123.",
+    hint: "A phone number such as +15105550123, or dialled to let the PBX of the chosen trunks dial out.",
   },
   {
     ...ROUTE,

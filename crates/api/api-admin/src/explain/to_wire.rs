@@ -11,7 +11,7 @@ pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::Ex
     } = routing(routed);
     let by_rule = routed
         .reason()
-        .filter(|reason| *reason == ReasonCode::RefusedByRule);
+        .filter(|reason| matches!(reason, ReasonCode::RefusedByRule | ReasonCode::OpenRelay));
     let verdict = by_rule.map_or(routed.decision.verdict.code(), ReasonCode::code);
     wire::ExplainResponse {
         verdict: verdict.to_owned(),

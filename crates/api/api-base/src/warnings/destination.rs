@@ -96,7 +96,8 @@ pub(super) fn forwarding_without_digits(rule: &DispatchRule) -> Option<String> {
     let destination = RuleDestination::from_rule(&rule.spec);
     let target = destination.target();
     let has_digits = target.bytes().any(|byte| byte.is_ascii_digit());
-    (destination.kind() == DestinationKind::Number && !has_digits).then(|| {
+    let is_name = !has_digits && !rule.spec.forwards_to_dialled();
+    (destination.kind() == DestinationKind::Number && is_name).then(|| {
         format!("calls are forwarded to {}, which is not a phone number: write one such as +14155550122, or ring an account (--phone)", quoted(target))
     })
 }

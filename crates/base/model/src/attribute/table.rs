@@ -5,12 +5,16 @@ use std::ops::RangeInclusive;
 use super::definition::Access::{self, Reported, Reserved, Setting, Shared};
 use super::definition::Definition;
 use super::definition::Place::{Account, Call, Callback, FromHeader, Participant, Rule};
-use super::value::Value::{self, Choice, Method, Millis, SwitchOrSound, Text, Timeout, Trunk};
+use super::value::Value::{
+    self, Choice, ContentTypes, Method, Millis, SwitchOrSound, Text, Timeout, Trunk,
+};
 
 /// All names that begin with this belong to Tandem, so an unknown one is a mistake.
 pub const TANDEM_PREFIX: &str = "tandem.";
 /// Begins the names of a call's times.
 pub const LK_SIP_PREFIX: &str = "lk.sip.";
+/// The topic of the data packets that carry a peer's INFO. It is not an attribute, but no attribute should get its name.
+pub const INFO_TOPIC: &str = "lk.sip.info";
 /// Begins the names that [`AgentPolicy`](crate::AgentPolicy) reads.
 pub const AGENT_PREFIX: &str = "tandem.agent.";
 /// Begins the names that [`WaitPolicy`](crate::WaitPolicy) reads.
@@ -73,6 +77,9 @@ attributes! {
     AGENT_BANDWIDTH = "tandem.agent.bandwidth", Choice(&["caller", "full"]), ANY_TIME,
         "Whether the agent sends only the frequencies that the caller's codec carries (the default), or all.";
 
+    INFO_TYPES = "tandem.info.types", ContentTypes, AT_START,
+        "The data that the call exchanges by SIP INFO, in place of the trunk's `info_types`. The default is `application/json`.";
+
     WAIT_ANNOUNCEMENT = "tandem.wait.announcement", Text("the name of a sound, or `say:TEXT`"), AT_START,
         "Is played once. The sound `default` asks the caller to hold the line.";
     WAIT_MUSIC = "tandem.wait.music", Text("the name of a sound"), AT_START,
@@ -99,7 +106,8 @@ attributes! {
     ROUTE_TRUNK = "tandem.route.trunk", Trunk, RULES, "Is required for forwarding to a number.";
     ROUTE_REFUSE = "tandem.route.refuse", Text("a SIP status from 400 to 699"), RULES,
         "Rejects calls. 401, 405, 407 and 420 to 423 are not allowed, because they need further headers.";
-    ROUTE_FORWARD = "tandem.route.forward", Text("`account:USER` or `number:NUMBER`"), RULES, "Forwards calls.";
+    ROUTE_FORWARD = "tandem.route.forward", Text("`account:USER`, `number:NUMBER` or `number:dialled`"), RULES,
+        "Forwards calls. With `number:dialled`, the rule must name inbound trunks that have addresses or a password.";
     ROUTE_AGENTS = "tandem.route.agents", Text("up to 32 agents with weights from 0 to 65,535"), RULES,
         "Splits the calls between agents, as in `old=9,new=1`.";
 
@@ -171,6 +179,7 @@ attributes! {
     STATUS_PHRASE = "sip.status", TEXT, Reported, "At the end: the phrase of that response, such as `Busy Here`.";
     END_REASON = "sip.endReason", Text("a reason code"), Reported, "At the end: why the call has ended.";
     HEADER = "sip.h.", TEXT, Reported, "A SIP header that `include_headers` selects, with its name in lower case.";
+    BYE_HEADER = "sip.bye.", TEXT, Reported, "At the end: a header of the peer's BYE that the trunk or rule selects, with its name in lower case.";
     TWILIO_ACCOUNT_SID = "sip.twilio.accountSid", TEXT, Reported, "The header `X-Twilio-AccountSid`.";
     TWILIO_CALL_SID = "sip.twilio.callSid", TEXT, Reported, "The header `X-Twilio-CallSid`.";
     TELNYX_CALL_LEG_ID = "sip.telnyx.callLegID", TEXT, Reported, "The header `X-call_leg_id`.";

@@ -4,6 +4,8 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use crate::InfoTypes;
+
 /// The timeouts that a rule may set, in seconds. No call lasts longer than a day.
 const TIMEOUTS_S: RangeInclusive<u64> = 1..=86_400;
 /// The Jaro-Winkler similarity below which a suggestion would mislead. Two names of one group reach about 0.8.
@@ -26,6 +28,8 @@ pub(super) enum Value {
     Millis(RangeInclusive<u64>),
     /// The id of an outbound trunk or a route set. Only the catalog knows which exist.
     Trunk,
+    /// A list that [`InfoTypes`] reads.
+    ContentTypes,
     /// A text with this description. If it has a syntax, the parser of its policy checks it.
     Text(&'static str),
 }
@@ -36,7 +40,9 @@ impl Value {
             Self::Choice(choices) => choices,
             Self::Method => &["GET", "POST"],
             Self::SwitchOrSound => &["true", "false"],
-            Self::Timeout | Self::Millis(_) | Self::Trunk | Self::Text(_) => &[],
+            Self::Timeout | Self::Millis(_) | Self::Trunk | Self::ContentTypes | Self::Text(_) => {
+                &[]
+            }
         }
     }
 
@@ -45,6 +51,7 @@ impl Value {
         let is_valid = match self {
             Self::Timeout => return timeout(text).map(drop),
             Self::Millis(range) => return millis(text, range.clone()).map(drop),
+            Self::ContentTypes => return InfoTypes::try_new(text).map(drop),
             Self::Choice(_) => choices.contains(&text),
             Self::Method => choices
                 .iter()
@@ -86,6 +93,9 @@ impl fmt::Display for Value {
                 write!(formatter, "a time from `{least:?}` to `{most:?}`")
             }
             Self::Trunk => formatter.write_str("an outbound trunk or a route set"),
+            Self::ContentTypes => {
+                formatter.write_str("up to 8 content types, separated by commas, or `none`")
+            }
             Self::Text(description) => formatter.write_str(description),
         }
     }

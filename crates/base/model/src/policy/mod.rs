@@ -31,6 +31,8 @@ pub enum Fallback {
     Account(Box<str>),
     /// The number is called into the room, over this outbound trunk.
     Number(PhoneNumber, TrunkId),
+    /// The number that the caller has dialled is called over this outbound trunk. Only `tandem.route.forward` can say so.
+    Dialled(TrunkId),
     /// The caller moves to this room.
     Room(RoomName),
 }
@@ -91,6 +93,15 @@ fn callback_url(text: &str) -> Result<CallbackUrl, String> {
     CallbackUrl::try_new(text).map_err(|fault| format!("the URL {fault}"))
 }
 
+/// Whether the target after `number:` stands for the dialled number, in either spelling.
+fn is_dialled(target: &str) -> bool {
+    [RoutingPolicy::DIALLED, "dialed"].contains(&target.trim())
+}
+
+fn trunk(name: &str, attributes: &Attributes) -> Result<TrunkId, String> {
+    TrunkId::try_new(required(name, attributes)?).map_err(|fault| format!("{name}: {fault}"))
+}
+
 fn fallback(
     trunk_attribute: &str,
     text: &str,
@@ -105,12 +116,17 @@ fn fallback(
         Some(("room", name)) => RoomName::try_new(name)
             .map(Fallback::Room)
             .map_err(|fault| fault.to_string()),
+        Some(("number", number)) if is_dialled(number) => Err(format!(
+            "write a phone number, because only {} can call the dialled one",
+            attribute::ROUTE_FORWARD
+        )),
         Some(("number", number)) => {
             let number = PhoneNumber::new(number);
             number.check().map_err(|fault| fault.to_string())?;
-            let trunk = TrunkId::try_new(required(trunk_attribute, attributes)?)
-                .map_err(|fault| format!("{trunk_attribute}: {fault}"))?;
-            Ok(Fallback::Number(number, trunk))
+            Ok(Fallback::Number(
+                number,
+                trunk(trunk_attribute, attributes)?,
+            ))
         }
         Some(_) | None => {
             Err("write agent:NAME, account:USER, number:NUMBER or room:NAME".to_owned())

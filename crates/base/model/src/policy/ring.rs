@@ -111,6 +111,7 @@ mod tests {
             ("strategy", "random", "in-order"),
             ("timeout", "5s", "set tandem.ring.accounts"),
             ("fallback", "number:1", "set tandem.ring.trunk"),
+            ("fallback", "number:dialled", "only tandem.route.forward"),
         ] {
             let attributes =
                 Attributes::from_iter([(format!("tandem.ring.{key}").into(), value.into())]);

@@ -1,7 +1,8 @@
 use std::time::Duration;
 
 use super::{
-    Fallback, InvalidAttribute, RingPolicy, fallback, http_url, millis, read_policy, required,
+    Fallback, InvalidAttribute, RingPolicy, fallback, http_url, is_dialled, millis, read_policy,
+    required, trunk,
 };
 use crate::weights::choose_by_weight;
 use crate::{Attributes, TrunkId, WebhookUrl, attribute};
@@ -42,6 +43,8 @@ pub struct WeightedAgent {
 impl RoutingPolicy {
     /// Enough for a TLS handshake and a query to another continent.
     pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(2);
+    /// Stands for the dialled number in `number:NUMBER`.
+    pub const DIALLED: &str = "dialled";
 
     /// Reads the attributes of a rule. `None` if they set no policy. Empty values count as absent.
     ///
@@ -123,10 +126,13 @@ fn excluded(name: &str, attributes: &Attributes) -> Result<(), String> {
 
 fn forward(text: &str, attributes: &Attributes) -> Result<Fallback, String> {
     match text.split_once(':') {
+        Some(("number", target)) if is_dialled(target) => {
+            trunk(attribute::ROUTE_TRUNK, attributes).map(Fallback::Dialled)
+        }
         Some(("account" | "number", target)) if !target.trim().is_empty() => {
             fallback(attribute::ROUTE_TRUNK, text, attributes)
         }
-        Some(_) | None => Err("write account:USER or number:NUMBER".to_owned()),
+        Some(_) | None => Err("write account:USER, number:NUMBER or number:dialled".to_owned()),
     }
 }
 
@@ -185,7 +191,11 @@ mod tests {
             (&[("route.refuse", "407")], "header fields"),
             (&[("route.refuse", "603"), forward], "either"),
             (&[("ring.accounts", "bob"), forward], "either"),
-            (&[("route.forward", "room:a")], "account:USER or"),
+            (&[("route.forward", "room:a")], "account:USER, "),
+            (
+                &[("route.forward", "number:dialed")],
+                "set tandem.route.trunk",
+            ),
             (&[("route.forward", "number:1")], "set tandem.route.trunk"),
             (&[("route.agents", "old,new")], "old=9,new=1"),
             (&[("route.agents", "old=0")], "above 0"),

@@ -3078,6 +3078,9 @@ pub struct SipInboundTrunkInfo {
     /// Tandem's own: the host name that callers of this trunk see in Contact; empty is the node's.
     #[prost(string, optional, tag = "67")]
     pub advertised_host: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: the content types of INFO requests with data, separated by commas, or "none". Empty is application/json.
+    #[prost(string, optional, tag = "120")]
+    pub info_types: ::core::option::Option<::prost::alloc::string::String>,
     /// Tandem's own: the digits that begin an international number here, such as 00; they count as +. Empty is none.
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
@@ -3130,6 +3133,8 @@ pub struct SipInboundTrunkUpdate {
     pub refer_trunk_id: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "67")]
     pub advertised_host: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "120")]
+    pub info_types: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
     /// Tandem's own: replaces all limits. An update without it keeps them.
@@ -3228,6 +3233,9 @@ pub struct SipOutboundTrunkInfo {
     /// Tandem's own: this node's host name in Via and Contact of requests over this trunk; empty is the node's.
     #[prost(string, optional, tag = "67")]
     pub advertised_host: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: the content types of INFO requests with data, separated by commas, or "none". Empty is application/json.
+    #[prost(string, optional, tag = "120")]
+    pub info_types: ::core::option::Option<::prost::alloc::string::String>,
     /// Tandem's own: the digits that begin an international number here, such as 00; they count as +. Empty is none.
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
@@ -3351,6 +3359,8 @@ pub struct SipOutboundTrunkUpdate {
     pub refer_trunk_id: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "67")]
     pub advertised_host: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "120")]
+    pub info_types: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(string, optional, tag = "68")]
     pub international_prefix: ::core::option::Option<::prost::alloc::string::String>,
     /// Tandem's own: replaces all limits. An update without it keeps them.

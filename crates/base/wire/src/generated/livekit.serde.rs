@@ -16924,6 +16924,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPInboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -16989,6 +16992,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         }
         if let Some(v) = self.advertised_host.as_ref() {
             struct_ser.serialize_field("advertised_host", v)?;
+        }
+        if let Some(v) = self.info_types.as_ref() {
+            struct_ser.serialize_field("info_types", v)?;
         }
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
@@ -17062,6 +17068,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             "referTrunkId",
             "advertised_host",
             "advertisedHost",
+            "info_types",
+            "infoTypes",
             "international_prefix",
             "internationalPrefix",
             "limits",
@@ -17100,6 +17108,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             RingingTimeoutStatus,
             ReferTrunkId,
             AdvertisedHost,
+            InfoTypes,
             InternationalPrefix,
             Limits,
             Regions,
@@ -17152,6 +17161,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             "ringingTimeoutStatus" | "ringing_timeout_status" => Ok(GeneratedField::RingingTimeoutStatus),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
+                            "infoTypes" | "info_types" => Ok(GeneratedField::InfoTypes),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
                             "regions" => Ok(GeneratedField::Regions),
@@ -17201,6 +17211,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                 let mut ringing_timeout_status__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
+                let mut info_types__ = None;
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
                 let mut regions__ = None;
@@ -17354,6 +17365,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             }
                             advertised_host__ = map_.next_value()?;
                         }
+                        GeneratedField::InfoTypes => {
+                            if info_types__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("infoTypes"));
+                            }
+                            info_types__ = map_.next_value()?;
+                        }
                         GeneratedField::InternationalPrefix => {
                             if international_prefix__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("internationalPrefix"));
@@ -17425,6 +17442,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                     ringing_timeout_status: ringing_timeout_status__.unwrap_or_default(),
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
+                    info_types: info_types__,
                     international_prefix: international_prefix__,
                     limits: limits__,
                     regions: regions__.unwrap_or_default(),
@@ -17446,6 +17464,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -17537,6 +17558,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
         if let Some(v) = self.advertised_host.as_ref() {
             struct_ser.serialize_field("advertised_host", v)?;
         }
+        if let Some(v) = self.info_types.as_ref() {
+            struct_ser.serialize_field("info_types", v)?;
+        }
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
@@ -17591,6 +17615,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             "referTrunkId",
             "advertised_host",
             "advertisedHost",
+            "info_types",
+            "infoTypes",
             "international_prefix",
             "internationalPrefix",
             "limits",
@@ -17620,6 +17646,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             Media,
             ReferTrunkId,
             AdvertisedHost,
+            InfoTypes,
             InternationalPrefix,
             Limits,
             RingingTimeoutStatus,
@@ -17662,6 +17689,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             "media" => Ok(GeneratedField::Media),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
+                            "infoTypes" | "info_types" => Ok(GeneratedField::InfoTypes),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
                             "ringingTimeoutStatus" | "ringing_timeout_status" => Ok(GeneratedField::RingingTimeoutStatus),
@@ -17701,6 +17729,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                 let mut media__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
+                let mut info_types__ = None;
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
                 let mut ringing_timeout_status__ = None;
@@ -17783,6 +17812,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             }
                             advertised_host__ = map_.next_value()?;
                         }
+                        GeneratedField::InfoTypes => {
+                            if info_types__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("infoTypes"));
+                            }
+                            info_types__ = map_.next_value()?;
+                        }
                         GeneratedField::InternationalPrefix => {
                             if international_prefix__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("internationalPrefix"));
@@ -17849,6 +17884,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                     media: media__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
+                    info_types: info_types__,
                     international_prefix: international_prefix__,
                     limits: limits__,
                     ringing_timeout_status: ringing_timeout_status__,
@@ -18625,6 +18661,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPOutboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -18704,6 +18743,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if let Some(v) = self.advertised_host.as_ref() {
             struct_ser.serialize_field("advertised_host", v)?;
         }
+        if let Some(v) = self.info_types.as_ref() {
+            struct_ser.serialize_field("info_types", v)?;
+        }
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
@@ -18763,6 +18805,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             "referTrunkId",
             "advertised_host",
             "advertisedHost",
+            "info_types",
+            "infoTypes",
             "international_prefix",
             "internationalPrefix",
             "limits",
@@ -18796,6 +18840,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             Profile,
             ReferTrunkId,
             AdvertisedHost,
+            InfoTypes,
             InternationalPrefix,
             Limits,
             __SkipField__,
@@ -18846,6 +18891,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
+                            "infoTypes" | "info_types" => Ok(GeneratedField::InfoTypes),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
@@ -18893,6 +18939,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                 let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
+                let mut info_types__ = None;
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
@@ -19059,6 +19106,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             }
                             advertised_host__ = map_.next_value()?;
                         }
+                        GeneratedField::InfoTypes => {
+                            if info_types__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("infoTypes"));
+                            }
+                            info_types__ = map_.next_value()?;
+                        }
                         GeneratedField::InternationalPrefix => {
                             if international_prefix__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("internationalPrefix"));
@@ -19103,6 +19156,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                     profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
+                    info_types: info_types__,
                     international_prefix: international_prefix__,
                     limits: limits__,
                 })
@@ -19119,6 +19173,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -19234,6 +19291,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         if let Some(v) = self.advertised_host.as_ref() {
             struct_ser.serialize_field("advertised_host", v)?;
         }
+        if let Some(v) = self.info_types.as_ref() {
+            struct_ser.serialize_field("info_types", v)?;
+        }
         if let Some(v) = self.international_prefix.as_ref() {
             struct_ser.serialize_field("international_prefix", v)?;
         }
@@ -19280,6 +19340,8 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             "referTrunkId",
             "advertised_host",
             "advertisedHost",
+            "info_types",
+            "infoTypes",
             "international_prefix",
             "internationalPrefix",
             "limits",
@@ -19306,6 +19368,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             Profile,
             ReferTrunkId,
             AdvertisedHost,
+            InfoTypes,
             InternationalPrefix,
             Limits,
             __SkipField__,
@@ -19349,6 +19412,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
+                            "infoTypes" | "info_types" => Ok(GeneratedField::InfoTypes),
                             "internationalPrefix" | "international_prefix" => Ok(GeneratedField::InternationalPrefix),
                             "limits" => Ok(GeneratedField::Limits),
                             _ => Ok(GeneratedField::__SkipField__),
@@ -19389,6 +19453,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                 let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
+                let mut info_types__ = None;
                 let mut international_prefix__ = None;
                 let mut limits__ = None;
                 while let Some(k) = map_.next_key()? {
@@ -19507,6 +19572,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             }
                             advertised_host__ = map_.next_value()?;
                         }
+                        GeneratedField::InfoTypes => {
+                            if info_types__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("infoTypes"));
+                            }
+                            info_types__ = map_.next_value()?;
+                        }
                         GeneratedField::InternationalPrefix => {
                             if international_prefix__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("internationalPrefix"));
@@ -19544,6 +19615,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                     profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
+                    info_types: info_types__,
                     international_prefix: international_prefix__,
                     limits: limits__,
                 })

@@ -7429,6 +7429,12 @@ pub struct SendPacketRequest {
     pub session: u64,
     #[prost(message, optional, tag = "2")]
     pub packet: ::core::option::Option<Packet>,
+    /// The packet is for all other participants, and its `peer` is empty. A node of release 0.3.0 gives it to nobody.
+    #[prost(bool, tag = "3")]
+    pub is_for_all: bool,
+    /// Only participants that may receive the input of calls get it.
+    #[prost(bool, tag = "4")]
+    pub is_sensitive: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Entered {
@@ -7983,7 +7989,7 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "SendKey"));
             self.inner.unary(req, path, codec).await
         }
-        /// Sends the answer to an RPC to the participant that has called it.
+        /// Sends the answer to an RPC to the participant that has called it, or the data of an INFO to all.
         pub async fn send_packet(
             &mut self,
             request: impl tonic::IntoRequest<super::SendPacketRequest>,
@@ -8338,7 +8344,7 @@ pub mod rooms_server {
             &self,
             request: tonic::Request<super::SendKeyRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
-        /// Sends the answer to an RPC to the participant that has called it.
+        /// Sends the answer to an RPC to the participant that has called it, or the data of an INFO to all.
         fn send_packet(
             &self,
             request: tonic::Request<super::SendPacketRequest>,

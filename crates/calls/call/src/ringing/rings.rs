@@ -326,11 +326,13 @@ fn unanswered<B, T>(failure: Failure, fallback: Option<&Fallback>) -> Verdict<B,
         Some(Fallback::Agent(name)) => Some(RuleFallback::Agent(name.clone())),
         Some(Fallback::Room(room)) => Some(RuleFallback::Room(room.clone())),
         // Any failure of a call to the number outranks this reason, so it has had no trunk, no route or no number to show.
-        Some(Fallback::Number(..)) if reason == ReasonCode::NotRegistered => {
+        Some(Fallback::Number(..) | Fallback::Dialled(_))
+            if reason == ReasonCode::NotRegistered =>
+        {
             rejection = RingOutcome::Failed(480, ReasonCode::NoOutboundTrunk);
             None
         }
-        Some(Fallback::Account(_) | Fallback::Number(..)) | None => None,
+        Some(Fallback::Account(_) | Fallback::Number(..) | Fallback::Dialled(_)) | None => None,
     };
     Verdict::Unanswered {
         reason,

@@ -16,6 +16,8 @@ pub use candidate::Candidate;
 pub use predicate::FailedPredicate;
 pub use text::{label, list, quoted};
 
+use tandem_model::ReasonCode;
+
 use search::Search;
 
 use crate::{Attempt, BuiltInRule, Refusal, Routed, Routing, Verdict};
@@ -85,6 +87,9 @@ fn cause(search: &Search<'_>) -> String {
                 "{admitted}, and rule {rule}{callback} sends it to room {room:?}.{callees}{parties}"
             )
         }
+        (Verdict::Enter(_), None) if routed.reason() == Some(ReasonCode::OpenRelay) => format!(
+            "{admitted} without a password or an address of its own, so rule {rule} does not forward it to the dialled number."
+        ),
         (Verdict::Enter(_), None) => format!(
             "{admitted}, but rule {rule} makes no valid room name from its prefix and the number."
         ),

@@ -39,6 +39,9 @@ fn forwarding(policy: &RoutingPolicy) -> Option<String> {
             " Trunk {trunk} calls {}, if its limits allow it.",
             quoted(number.as_str())
         )),
+        Fallback::Dialled(trunk) => Some(format!(
+            " Trunk {trunk} calls the dialled number, if its limits allow it."
+        )),
         Fallback::Agent(_) | Fallback::Room(_) => None,
     }
 }

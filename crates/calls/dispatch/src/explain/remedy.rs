@@ -107,6 +107,12 @@ fn rule_steps(search: &Search<'_>) -> Vec<String> {
                 Subject::Rule(rule)
             )]
         }
+        Verdict::Enter(_) if search.routed.reason() == Some(ReasonCode::OpenRelay) => {
+            vec![format!(
+                "if the caller is your PBX, give its trunk a password, or list {} in allowed_addresses",
+                search.values.source()
+            )]
+        }
         Verdict::Enter(rule) if search.routed.room.is_none() => {
             vec![format!(
                 "shorten room_prefix of {}, or give it a fixed room",

@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_call_log::CallRecord;
-use tandem_model::{AnchoredClock, CallId, Timestamp};
+use tandem_model::{AnchoredClock, Attributes, CallId, Timestamp};
 use tandem_rtp_io::{LegReport, Media};
 
 use super::media::CallMedia;
@@ -27,7 +27,8 @@ pub(super) struct DetailsWriter {
     ended: Option<Timestamp>,
     first_word: FirstWord,
     quality: QualityMeter,
-    /// The last attributes of the participant, from the release of the call until its record is complete.
+    /// The attributes for the record: first those of the peer's BYE, and from the release of the call on also the last ones
+    /// of the participant.
     attributes: Vec<(Box<str>, Box<str>)>,
 }
 
@@ -159,9 +160,29 @@ impl DetailsWriter {
         }
     }
 
+    /// Keeps the attributes that the peer's BYE has given, and shows them in the room.
+    pub(super) fn note_bye_fields(
+        &mut self,
+        fields: &Attributes,
+        participant: &mut RoomParticipant,
+        services: &Services,
+    ) {
+        // The call may be outside its room, or the room may have no space for more attributes.
+        self.attributes = attributes::for_record(fields);
+        let pairs = Vec::from_iter(
+            self.attributes
+                .iter()
+                .map(|(name, value)| (&**name, &**value)),
+        );
+        if !pairs.is_empty() {
+            participant.set_attributes(&pairs, services);
+        }
+    }
+
     /// Keeps the attributes of a participant that is about to leave.
     pub(super) fn keep_attributes(&mut self, participant: &RoomParticipant, services: &Services) {
-        self.attributes = participant.read_attributes(services, attributes::for_record);
+        let last = participant.read_attributes(services, attributes::for_record);
+        self.attributes = attributes::merged(std::mem::take(&mut self.attributes), last);
     }
 
     /// Completes the record of an ended call.

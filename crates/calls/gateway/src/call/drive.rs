@@ -454,6 +454,12 @@ impl LiveCall {
             }
         });
         self.clean_up(cx, |call, cx| {
+            call.parts.outgoing_data.fail(
+                "the call has ended",
+                &call.id,
+                &call.participant,
+                cx.services,
+            );
             call.parts
                 .details
                 .keep_attributes(&call.participant, cx.services);

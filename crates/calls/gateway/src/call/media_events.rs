@@ -8,14 +8,14 @@ use tandem_call_log::CallEvent;
 use tandem_model::ReasonCode;
 use tandem_rooms::Key;
 use tandem_rtp_io::MediaEvent;
-use tandem_sip_proto::Reply;
+use tandem_sip_proto::{DtmfInfoError, Reply, dtmf_from_info};
 
 use super::failover;
-use super::media::dtmf::{self, DtmfSource};
+use super::media::dtmf::DtmfSource;
 use super::media::trace;
 use super::outbound::early_media;
 use super::{CallContext, LiveCall, beep, machine};
-use crate::sip::request::IncomingRequest;
+use crate::sip::request::{IncomingRequest, Refused};
 
 pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContext<'_>) {
     trace::media_event(call.side.sip_call_id(), event, cx.now, cx.services);
@@ -109,13 +109,18 @@ pub(super) fn handle(call: &mut LiveCall, event: MediaEvent, cx: &mut CallContex
     }
 }
 
-/// Handles INFO, whose body may have a DTMF key.
+/// Handles INFO, whose body may have a DTMF key, or data for the room.
 pub(super) fn handle_info(
     call: &mut LiveCall,
     info: IncomingRequest<'_>,
     cx: &mut CallContext<'_>,
 ) {
-    let key = match dtmf::key_of_info(info.message) {
+    let outcome = match dtmf_from_info(info.message) {
+        Ok(key) => Ok(key),
+        Err(DtmfInfoError::OtherBody) => call.receive_data(info.message, cx).map(|()| None),
+        Err(DtmfInfoError::Unreadable) => Err(Refused::new(400, ReasonCode::BadRequest)),
+    };
+    let key = match outcome {
         Ok(key) => key,
         Err(refused) => return info.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
     };

@@ -27,6 +27,7 @@ pub(crate) mod failover;
 mod hold;
 mod hold_music;
 pub(crate) mod inbound;
+mod info_data;
 mod lifecycle;
 mod machine;
 mod media;
@@ -155,6 +156,8 @@ parts! {
         transfer: transfer::refer_out::OutgoingTransfer,
         session: SessionRefresh,
         info_keys: media::info_keys::InfoKeys,
+        incoming_data: info_data::IncomingData,
+        outgoing_data: info_data::OutgoingData,
         details: details::DetailsWriter,
     }
 }

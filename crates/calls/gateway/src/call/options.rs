@@ -2,8 +2,9 @@
 
 use tandem_dispatch::{Attempt, BuiltInRule, HiddenParty, PinInput};
 use tandem_model::{
-    Attributes, CallId, DtmfMethod, HeaderRules, MachinePolicy, MediaConfig, PhoneNumber,
-    Residency, RingPolicy, StreamSpec, TrunkOptions, VoicePolicy, WaitPolicy,
+    Attributes, CallId, DtmfMethod, HeaderRules, InfoTypes, MachinePolicy, MediaConfig,
+    PhoneNumber, Residency, RingPolicy, StreamSpec, TrunkOptions, VoicePolicy, WaitPolicy,
+    attribute,
 };
 use tandem_registrar_io::phones::{DialogRole, DialogState};
 use tandem_sip_proto::Flow;
@@ -230,6 +231,39 @@ impl<'a> CallProfile<'a> {
         };
         self.info.account.is_some()
             || trunk.is_some_and(|trunk| trunk.identifies(self.flow.peer.ip()))
+    }
+
+    /// Whether the call's rule forwards to the dialled number, although its trunk has not identified the caller.
+    pub(super) fn is_open_relay(&self) -> bool {
+        matches!(self.side, Side::Inbound(inbound)
+            if inbound.rule.spec.is_open_relay_for(inbound.trunk.as_deref(), self.flow.peer.ip()))
+    }
+
+    /// The content types of INFO with data: those of the call's rule or request, else those of its trunk.
+    pub(super) fn info_types(&self, services: &Services) -> InfoTypes {
+        let of_trunk = || {
+            self.options()
+                .and_then(|options| options.info_types.clone())
+        };
+        // A project must not send the operator's carrier what the operator has not allowed, such as ISUP.
+        if self.operator_carrier(services).is_some() {
+            let trunk = match self.side {
+                Side::Inbound(inbound) => inbound.trunk.as_ref().map(|trunk| &trunk.id),
+                Side::Outbound(outbound) => outbound.request().dial.trunk_id.as_ref(),
+            };
+            let catalog = services.plane.catalog_of(self.id.project());
+            let is_lent = trunk.is_some_and(|id| catalog.is_lent(id));
+            return of_trunk().filter(|_| is_lent).unwrap_or_default();
+        }
+        let attributes: &Attributes = match self.side {
+            Side::Inbound(inbound) => &inbound.rule.spec.attributes,
+            Side::Outbound(outbound) => &outbound.request().participant.attributes,
+        };
+        attributes
+            .get(attribute::INFO_TYPES)
+            .and_then(|text| InfoTypes::try_new(text).ok())
+            .or_else(of_trunk)
+            .unwrap_or_default()
     }
 
     /// The limits for this call, or for a transfer of it that `owner` requests.

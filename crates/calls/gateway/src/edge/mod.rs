@@ -33,13 +33,14 @@ const REPORTED: Rate = Rate::per_second(10, 500);
 /// The most known sources whose reports are counted.
 const MAX_SOURCES: usize = 4096;
 /// Reasons that show which numbers and users exist.
-const REVEALING: [ReasonCode; 6] = [
+const REVEALING: [ReasonCode; 7] = [
     ReasonCode::NoTrunk,
     ReasonCode::NoRule,
     ReasonCode::SourceNotAllowed,
     ReasonCode::CallerNotAllowed,
     ReasonCode::WrongPin,
     ReasonCode::AuthFailed,
+    ReasonCode::OpenRelay,
 ];
 
 /// The trust level of one thread's peers, and their shares of calls and refusals.

@@ -49,13 +49,32 @@ const SECRET_WORDS: [&str; 10] = [
 
 /// The attributes for a record, sorted by name. One that does not fit is left out, and never cut.
 pub(crate) fn for_record(attributes: &Attributes) -> Vec<(Box<str>, Box<str>)> {
+    bounded(attributes.iter().map(|(name, value)| (&**name, &**value)))
+}
+
+/// Joins two results of [`for_record`]. The `preferred` ones win, both by name and if not all fit.
+pub(crate) fn merged(
+    preferred: Vec<(Box<str>, Box<str>)>,
+    mut others: Vec<(Box<str>, Box<str>)>,
+) -> Vec<(Box<str>, Box<str>)> {
+    if preferred.is_empty() {
+        return others;
+    }
+    others.retain(|(name, _)| preferred.iter().all(|(other, _)| other != name));
+    others.splice(..0, preferred);
+    let mut kept = bounded(others.iter().map(|(name, value)| (&**name, &**value)));
+    kept.sort_unstable();
+    kept
+}
+
+fn bounded<'a>(attributes: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<(Box<str>, Box<str>)> {
     let mut kept = Vec::new();
     let mut free = MAX_ATTRIBUTES_LEN;
     for (name, value) in attributes {
         let len = name.len() + value.len();
         if kept.len() < MAX_ATTRIBUTES && len <= free && !is_repeated(name) && !is_secret(name) {
             free -= len;
-            kept.push((name.clone(), value.clone()));
+            kept.push((name.into(), value.into()));
         }
     }
     kept
@@ -100,6 +119,19 @@ mod tests {
         let kept = for_record(&names.map(|name| (name.into(), "1".into())).into());
         let kept: Vec<_> = kept.iter().map(|(name, _)| &**name).collect();
         assert_eq!(kept, ["shipping", "sip.h.x-case"]);
+    }
+
+    #[test]
+    fn preferred_attributes_displace_others() {
+        let pair = |name: &str, value: &str| (name.into(), value.into());
+        let others = Vec::from_iter((0..64).map(|number| pair(&format!("{number:02}"), "old")));
+        let kept = merged(
+            vec![pair("00", "new"), pair("sip.bye.x-result", "paid")],
+            others,
+        );
+        assert_eq!(kept.len(), 64);
+        assert_eq!(kept[..2], [pair("00", "new"), pair("01", "old")]);
+        assert_eq!(kept[63], pair("sip.bye.x-result", "paid"));
     }
 
     #[test]

@@ -59,10 +59,14 @@ pub(crate) fn check_target(
         Some(Fallback::Account(name)) if catalog.accounts().named(name).is_none() => {
             Err(wrong("forward", "write an account that exists"))
         }
-        Some(Fallback::Number(_, trunk)) if first_trunk(catalog, trunk).is_none() => Err(wrong(
-            "forward",
-            "set tandem.route.trunk to an outbound trunk",
-        )),
+        Some(Fallback::Number(_, trunk) | Fallback::Dialled(trunk))
+            if first_trunk(catalog, trunk).is_none() =>
+        {
+            Err(wrong(
+                "forward",
+                "set tandem.route.trunk to an outbound trunk",
+            ))
+        }
         Some(_) | None => Ok(()),
     }
 }

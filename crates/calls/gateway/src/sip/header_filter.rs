@@ -42,10 +42,19 @@ impl<'a> HeaderFilter<'a> {
 
     /// The attributes that the rules make from the header fields of a message.
     pub(crate) fn attributes(&self, message: &Message, rules: Option<&HeaderRules>) -> Attributes {
-        let shown = || {
-            let fields = message.all_headers();
-            fields.filter(|(name, value)| !self.hides(name, value))
-        };
+        self.attributes_of_fields(|| message.all_headers(), rules)
+    }
+
+    /// Like [`Self::attributes`], for some fields of a message.
+    pub(crate) fn attributes_of_fields<'m, I>(
+        &self,
+        fields: impl Fn() -> I,
+        rules: Option<&HeaderRules>,
+    ) -> Attributes
+    where
+        I: Iterator<Item = (&'m [u8], &'m [u8])>,
+    {
+        let shown = || fields().filter(|(name, value)| !self.hides(name, value));
         let mut attributes = header_attributes(shown, rules);
         for value in attributes.values_mut() {
             *value = self.without_secrets(value).into();

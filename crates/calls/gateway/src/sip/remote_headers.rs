@@ -79,6 +79,12 @@ impl RemoteHeaders {
     }
 }
 
+/// Whether a field of a request in a dialog says something about the call, and not about the dialog or the transaction.
+pub(crate) fn is_about_call(name: &[u8]) -> bool {
+    matches!(HeaderName::of(name), HeaderName::Other | HeaderName::Reason)
+        && shown_name(name).is_some()
+}
+
 /// The name of a field in its long form; `None` for credentials, and for fields that only concern the SIP stack.
 fn shown_name(written: &[u8]) -> Option<&[u8]> {
     let known = HeaderName::of(written);

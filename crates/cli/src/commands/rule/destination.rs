@@ -26,7 +26,7 @@ pub(super) struct DestinationOptions {
     /// Ring the phones of these SIP accounts, separated by commas
     #[arg(long, alias = "ring", value_name = "USERS", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     phone: Vec<String>,
-    /// Forward calls to this phone number, over --forward-trunk
+    /// Forward calls to this phone number, over --forward-trunk; "dialled" lets the PBX of --trunks dial out
     #[arg(long, value_name = "NUMBER", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     forward: Option<String>,
     /// Put all callers in this room, where they hear each other; in "echo" they hear themselves

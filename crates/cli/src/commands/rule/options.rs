@@ -3,7 +3,7 @@
 use clap::Args;
 use serde::{Deserialize as _, Serialize};
 use serde_json::{Value, json};
-use tandem_model::{Attributes, DestinationKind, DispatchRuleSpec, RuleDestination};
+use tandem_model::{Attributes, DestinationKind, DispatchRuleSpec, RuleDestination, attribute};
 use tandem_settings::read_rule;
 use tandem_wire::livekit::SipDispatchRuleInfo;
 
@@ -44,6 +44,10 @@ pub struct RuleOptions {
     #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
     #[serde(skip)]
     attributes: Vec<(String, String)>,
+    /// Content types of SIP INFO with data, separated by commas, or none; "" takes the trunk's
+    #[arg(long, value_name = "TYPES")]
+    #[serde(skip)]
+    info_types: Option<String>,
     /// Keep every part of a call in these regions, separated by commas; "" allows all
     #[arg(long, value_name = "REGIONS")]
     #[serde(serialize_with = "list")]
@@ -61,6 +65,9 @@ impl RuleOptions {
     fn attribute_changes(&self, former: &Value) -> Result<Attributes, CliError> {
         let former = Attributes::deserialize(&former["attributes"]).unwrap_or_default();
         let mut changes = self.destination.attribute_changes(&former)?;
+        if let Some(types) = self.info_types.as_deref() {
+            changes.insert(attribute::INFO_TYPES.into(), types.into());
+        }
         for (name, value) in &self.attributes {
             changes.insert(name.as_str().into(), value.as_str().into());
         }

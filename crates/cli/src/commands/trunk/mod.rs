@@ -148,6 +148,9 @@ struct TrunkOptions {
     /// All other media settings, such as '{"dtls_srtp": true}'; replaces the stored ones
     #[arg(long, value_name = "JSON", value_parser = json_object)]
     media: Option<Fields>,
+    /// Content types of SIP INFO with data, separated by commas, or none; "" is application/json
+    #[arg(long, value_name = "TYPES")]
+    info_types: Option<String>,
     /// Any text, for your application
     #[arg(long, value_name = "TEXT")]
     metadata: Option<String>,

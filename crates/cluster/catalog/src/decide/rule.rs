@@ -15,7 +15,9 @@ use crate::list_change::{change_list, change_regions, check_list};
 use crate::merge::{lift_encryption, merge_attributes, set, sync_encryption};
 use crate::numbers::{replace_prefix, shared_prefix};
 use crate::object::stamps;
-use crate::validate::{check_media, check_policies, check_rule, check_rule_claims};
+use crate::validate::{
+    check_dial_through, check_media, check_policies, check_rule, check_rule_claims,
+};
 use crate::{DispatchRuleUpdate, Event, ProjectCatalog, Refusal, texts};
 
 pub(super) fn create(
@@ -29,6 +31,7 @@ pub(super) fn create(
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
     check_policies(catalog, &spec.attributes, None)?;
+    check_dial_through(catalog, &spec, None)?;
     check_rule_claims(catalog, None, &spec)?;
     // A created rule always has media options.
     spec.media.get_or_insert_default();
@@ -112,6 +115,7 @@ pub(super) fn decide_update(
     replace_scope_prefix(catalog, &mut spec.scope);
     check_rule(&spec)?;
     check_policies(catalog, &spec.attributes, Some(&stored.spec.attributes))?;
+    check_dial_through(catalog, &spec, Some(&stored.spec))?;
     check_rule_claims(catalog, Some(&stored.id), &spec)?;
     keep_seal(&mut spec.pin, stored.spec.pin.as_ref());
     if spec == stored.spec {

@@ -74,7 +74,7 @@ pub(crate) fn fallback_trunks(
         .filter_map(|(policy, trunk)| Some((policy, trunk?)));
     let of_fallbacks = [("wait", wait), ("ring", ring)].into_iter().filter_map(
         |(policy, fallback)| match fallback? {
-            Fallback::Number(_, trunk) => Some((policy, trunk)),
+            Fallback::Number(_, trunk) | Fallback::Dialled(trunk) => Some((policy, trunk)),
             Fallback::Agent(_) | Fallback::Account(_) | Fallback::Room(_) => None,
         },
     );

@@ -474,6 +474,7 @@ fn number_blocks_and_country_are_stored() {
         called_number_header: "P-Called-Party-ID".into(),
         digests: Some(tandem_model::DigestOffer::Sha256First),
         tls_name: "sip.example.com".into(),
+        info_types: tandem_model::InfoTypes::try_new("none").ok(),
         ..TrunkOptions::default()
     }));
     let stored = envelope(vec![Event::InboundTrunkCreated(Arc::new(trunk))]);

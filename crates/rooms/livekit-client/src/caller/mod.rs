@@ -200,6 +200,7 @@ impl Caller {
             Change::Attributes(pairs) => self.unconfirmed.extend(pairs),
             // The server would give it to every participant.
             Change::Key(key) if key.is_sensitive => {}
+            Change::Packet(data) if data.is_sensitive => {}
             Change::Key(key) => self.queue(to_wire::key(key.digit)),
             Change::Packet(data) => self.queue(data.packet),
             Change::Agents(name, _) => self.replace_agents(name),

@@ -144,7 +144,7 @@ impl RemoteParticipant {
         self.send(Change::Key(key));
     }
 
-    /// Sends an answer to an RPC. It is lost if too many wait.
+    /// Sends an answer to an RPC, or the data of an INFO. It is lost if too many wait.
     pub fn send_packet(&self, data: Data) {
         if self.changes.capacity() > RESERVED_CHANGES {
             self.send(Change::Packet(data));

@@ -562,6 +562,7 @@ impl JoinTask {
                     client.replace_agents(message).await
                 }
                 Change::Packet(data) => {
+                    let is_for_all = data.to.is_empty();
                     let packet = wire::Packet {
                         peer: data.to.into_iter().next().unwrap_or_default().into(),
                         octets: data.packet,
@@ -569,6 +570,8 @@ impl JoinTask {
                     let message = wire::SendPacketRequest {
                         session,
                         packet: Some(packet),
+                        is_for_all,
+                        is_sensitive: data.is_sensitive,
                     };
                     client.send_packet(message).await
                 }

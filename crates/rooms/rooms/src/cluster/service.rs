@@ -154,7 +154,11 @@ impl wire::rooms_server::Rooms for Service {
     ) -> Result<Response<wire::Done>, Status> {
         let request = request.into_inner();
         let packet = request.packet.unwrap_or_default();
-        let data = Data::to_one(&packet.peer, packet.octets);
+        let data = if request.is_for_all {
+            Data::to_all(packet.octets, request.is_sensitive)
+        } else {
+            Data::to_one(&packet.peer, packet.octets)
+        };
         self.rooms.send(&self.participant(request.session)?, data);
         Ok(Response::new(wire::Done {}))
     }

@@ -40,7 +40,10 @@ fn rpc_reaches_the_gateway_and_is_answered() {
         scope.spawn(|| {
             wait_until("the gateway has the request", || request().is_some());
             let request = request().expect("it has arrived");
-            for data in request.answers("a", Ok(request.payload.clone())) {
+            for data in [
+                request.ack("a"),
+                request.response("a", Ok(request.payload.clone())),
+            ] {
                 participant.send_packet(data);
             }
         });

@@ -119,7 +119,7 @@ fn relayed_stream_gets_keys_and_is_replaced() {
 }
 
 #[test]
-fn sensitive_key_reaches_only_those_with_the_permission() {
+fn sensitive_input_reaches_only_those_with_the_permission() {
     let nodes = nodes(2);
     let name = room_owned_by(&nodes[1], "card");
     let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
@@ -140,18 +140,20 @@ fn sensitive_key_reaches_only_those_with_the_permission() {
             let RoomUpdate::Data(data) = update else {
                 return None;
             };
-            data.key
+            data.key.or(data.packet.first().copied().map(char::from))
         };
         String::from_iter(sink.updates().into_iter().filter_map(key))
     };
 
     caller.send_key(Key::sensitive('4'));
     caller.send_key(Key::public('5'));
+    caller.send_packet(tandem_rooms::Data::to_all("s".into(), true));
+    caller.send_packet(tandem_rooms::Data::to_all("p".into(), false));
 
-    wait_until("the keys arrive", || {
-        keys(&payment.0) == "45" && !keys(&agent.0).is_empty()
+    wait_until("the keys and the data arrive", || {
+        keys(&payment.0) == "45sp" && keys(&agent.0).ends_with('p')
     });
-    assert_eq!(keys(&agent.0), "5");
+    assert_eq!(keys(&agent.0), "5p");
 }
 
 #[test]

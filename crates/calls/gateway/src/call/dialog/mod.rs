@@ -1,5 +1,6 @@
 //! Requests inside a dialog: those of the peer, and the responses to ours.
 
+mod bye_fields;
 mod outcomes;
 mod reinvite;
 mod sender;
@@ -107,6 +108,10 @@ impl LiveCall {
         self.parts.details.note_end();
         cx.endpoint.respond(bye.tx, &Reply::new(200), cx.now);
         remember_peer_reason(&self.id, bye.message, cx.services);
+        let fields = bye_fields::attributes(self.profile(), bye.message, cx.services);
+        self.parts
+            .details
+            .note_bye_fields(&fields, &mut self.participant, cx.services);
         self.feed(Input::Bye, cx);
     }
 

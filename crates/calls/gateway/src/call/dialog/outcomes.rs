@@ -30,6 +30,7 @@ pub(super) fn handle_response(
     if response.status() > 100 {
         call.media.liveness_mut().signalled(cx.now);
     }
+    let has_data = call.awaits_data_outcome(tx);
     let outcome = call.side.dialog().and_then(|dialog| {
         call.requests
             .handle_response(tx, response.clone(), dialog, cx.endpoint, cx.now)
@@ -37,6 +38,9 @@ pub(super) fn handle_response(
     let Some(RequestOutcome::Answered { method, message }) = outcome else {
         return;
     };
+    if has_data {
+        return call.handle_data_outcome(Some(message.status()), cx);
+    }
     if method != Method::Options {
         return dispatch(call, method, Ok(&message), cx);
     }
@@ -54,6 +58,7 @@ pub(super) fn handle_failure(
     failure: Failure,
     cx: &mut CallContext<'_>,
 ) {
+    let has_data = call.awaits_data_outcome(tx);
     let Some(RequestOutcome::Failed { method, .. }) = call.requests.handle_failure(tx, failure)
     else {
         return;
@@ -62,6 +67,9 @@ pub(super) fn handle_failure(
     // The carrier may have moved its servers during the call.
     if let Some(dialog) = call.side.dialog() {
         dialog.renew_lookup();
+    }
+    if has_data {
+        return call.handle_data_outcome(None, cx);
     }
     dispatch(call, method, Err(failure), cx);
 }

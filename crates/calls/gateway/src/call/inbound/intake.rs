@@ -324,6 +324,11 @@ impl Intake<'_> {
             let refused = Refused::new(status, ReasonCode::RefusedByRule);
             return self.refuse(Some(decision), &refused, cx);
         }
+        let trunk = decision.trunk.as_deref();
+        if !asks_pin && rule.spec.is_open_relay_for(trunk, self.flow.peer.ip()) {
+            let refused = Refused::new(403, ReasonCode::OpenRelay);
+            return self.refuse(Some(decision), &refused, cx);
+        }
         // Before `prepare`, so that a source beyond its share takes neither quota nor a port.
         if !is_emergency && !self.check_share(decision, cx) {
             return;

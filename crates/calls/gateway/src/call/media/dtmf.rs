@@ -3,10 +3,6 @@
 use std::time::{Duration, Instant};
 
 use tandem_limits::{Rate, TokenBucket};
-use tandem_model::ReasonCode;
-use tandem_sip_proto::{DTMF_BODIES, DtmfInfoError, Message, dtmf_from_info};
-
-use crate::sip::request::Refused;
 
 /// A key that is detected in the audio and signalled within this time counts once. INFO may follow only when the key is
 /// released.
@@ -76,19 +72,6 @@ impl DtmfFilter {
         });
         first == source && !is_same
     }
-}
-
-/// The key in an INFO (RFC 6086), if it has one.
-///
-/// # Errors
-/// The refusal of a body that has another type, or cannot be read.
-pub(crate) fn key_of_info(info: &Message) -> Result<Option<char>, Refused> {
-    dtmf_from_info(info).map_err(|error| match error {
-        DtmfInfoError::OtherBody => {
-            Refused::new(415, ReasonCode::BadRequest).with("Accept", DTMF_BODIES)
-        }
-        DtmfInfoError::Unreadable => Refused::new(400, ReasonCode::BadRequest),
-    })
 }
 
 #[cfg(test)]

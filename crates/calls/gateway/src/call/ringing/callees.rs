@@ -93,6 +93,7 @@ impl Callees<'_> {
         let mut fallback = match &policy.fallback {
             Some(Fallback::Account(name)) => self.named(name),
             Some(Fallback::Number(number, trunk)) => self.fallback_number(number, trunk, policy),
+            Some(Fallback::Dialled(trunk)) => self.dialled_number(trunk),
             Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
         };
         if let Some(fallback) = &mut fallback {
@@ -130,6 +131,27 @@ impl Callees<'_> {
         };
         let mut request = self.number(number, trunk)?;
         request.dial.origin.forwarded = origin::forwarding(self.call, reason);
+        Some(request)
+    }
+
+    /// The call to the number that a PBX has dialled, within the destinations of the PBX's trunk. It is the PBX's own
+    /// call, so the carrier is told of no forwarding.
+    fn dialled_number(&self, trunk: &TrunkId) -> Option<OutboundRequest> {
+        let number = PhoneNumber::new(&self.call.info.called);
+        number
+            .check()
+            .ok()
+            .filter(|()| !number.as_str().is_empty())?;
+        let mut request = self.number(&number, trunk)?;
+        request.owner = self.call.call_owner();
+        request.dial.origin = CallOrigin {
+            is_withheld: self.call.info.is_private,
+            ..CallOrigin::default()
+        };
+        self.show_first_allowed(
+            [&PhoneNumber::new(&self.call.info.caller)],
+            &mut request.dial,
+        );
         Some(request)
     }
 

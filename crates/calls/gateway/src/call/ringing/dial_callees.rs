@@ -96,14 +96,7 @@ impl Callees<'_> {
                 request
             }
         };
-        // An application may show only numbers that the operator has given the trunk.
-        let mut wanted = caller_id.into_iter().chain([&own]);
-        if let Some(shown) = wanted.find(|number| self.has_number(&request.dial, number)) {
-            request.dial.from_number = shown.clone();
-            if let Some(route) = &mut request.dial.route {
-                route.trunk_number = None;
-            }
-        }
+        self.show_first_allowed(caller_id.into_iter().chain([&own]), &mut request.dial);
         // An application that has chosen the number to show does not want the caller shown.
         if caller_id != Some(&request.dial.from_number) {
             request.dial.origin = origin::forwarded(self.call, ForwardingReason::Unconditional);
@@ -129,6 +122,23 @@ impl Callees<'_> {
     fn routing_callback(&self) -> Option<&RoutingPolicy> {
         let policy = self.call.side.rule()?.spec.attributes.routing_policy();
         policy.filter(|policy| policy.url.is_some())
+    }
+
+    /// Shows the first of these numbers that the operator has given the trunk. An application or a PBX may show no other.
+    pub(super) fn show_first_allowed<'n>(
+        &self,
+        wanted: impl IntoIterator<Item = &'n PhoneNumber>,
+        dial: &mut Dial,
+    ) {
+        if let Some(shown) = wanted
+            .into_iter()
+            .find(|number| self.has_number(dial, number))
+        {
+            dial.from_number = shown.clone();
+            if let Some(route) = &mut dial.route {
+                route.trunk_number = None;
+            }
+        }
     }
 
     /// Whether the trunk of a call, or another one that its route set offers, has this number.

@@ -199,6 +199,10 @@ fn is_emergency(call: CallProfile<'_>) -> bool {
 }
 
 fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
+    // The intake has checked this, but a PIN or a routing callback may have changed the rule since.
+    if call.profile().is_open_relay() {
+        return Some(Input::Rung(RingOutcome::Failed(403, ReasonCode::OpenRelay)));
+    }
     let id = call.id.as_str();
     bridge::join(id, &mut call.participant, &mut call.info, cx.services);
     let Some(steps) = Callees::of(call.profile(), cx.node()).and_then(Callees::of_rule) else {

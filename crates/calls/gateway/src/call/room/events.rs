@@ -76,15 +76,20 @@ pub(crate) fn handle_key(call: &mut LiveCall, key: char, cx: &mut CallContext<'_
 }
 
 pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut CallContext<'_>) {
+    rpc::acknowledge(request, &call.id, &call.participant, cx.services);
     let result = PhoneMethod::of(request).and_then(|method| match method {
-        PhoneMethod::GetRemoteHeaders(method) => Ok(method.run(call.profile(), cx.services)),
+        PhoneMethod::GetRemoteHeaders(method) => Ok(Some(method.run(call.profile(), cx.services))),
         PhoneMethod::EndCall(method) => {
             let input = call.end_request.accept(method)?;
             call.handle_input(input, cx.now);
-            Ok(rpc::EMPTY_REPLY.to_owned())
+            Ok(Some(rpc::EMPTY_REPLY.to_owned()))
         }
+        // Its result is the peer's response.
+        PhoneMethod::SendInfo(info) => call.send_data(info, request, cx).map(|()| None),
     });
-    rpc::reply(request, result, &call.id, &call.participant, cx.services);
+    if let Some(result) = result.transpose() {
+        rpc::respond(request, result, &call.id, &call.participant, cx.services);
+    }
     call.drive(cx);
 }
 

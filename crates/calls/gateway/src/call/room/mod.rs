@@ -176,7 +176,7 @@ impl RoomParticipant {
         }
     }
 
-    fn send_packet(&self, data: Data, services: &Services) {
+    pub(super) fn send_packet(&self, data: Data, services: &Services) {
         match self {
             Self::Local(handle) => {
                 services.rooms.send(handle, data);

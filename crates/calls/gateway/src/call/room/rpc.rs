@@ -1,5 +1,5 @@
 //! The RPC methods that other participants of a room can invoke on a call's participant, with LiveKit's names:
-//! `lk.sip.GetRemoteHeaders` and `lk.sip.EndCall`. Their payloads are JSON.
+//! `lk.sip.GetRemoteHeaders`, `lk.sip.EndCall` and `lk.sip.SendInfo`. Their payloads are JSON.
 
 use std::collections::BTreeMap;
 
@@ -16,6 +16,7 @@ use crate::services::Services;
 
 const GET_REMOTE_HEADERS: &str = "lk.sip.GetRemoteHeaders";
 const END_CALL: &str = "lk.sip.EndCall";
+const SEND_INFO: &str = "lk.sip.SendInfo";
 /// The final response to a refused call, unless the request has another one. LiveKit's SIP service sends the same.
 const DEFAULT_STATUS: u16 = 486;
 /// These statuses are invalid without a challenge (RFC 3261 §21.4.2, §21.4.8).
@@ -30,6 +31,7 @@ pub(super) const EMPTY_REPLY: &str = "{}";
 pub(super) enum PhoneMethod {
     GetRemoteHeaders(GetRemoteHeaders),
     EndCall(EndCall),
+    SendInfo(SendInfo),
 }
 
 impl PhoneMethod {
@@ -37,6 +39,7 @@ impl PhoneMethod {
         match request.method.as_str() {
             GET_REMOTE_HEADERS => parse(&request.payload).map(Self::GetRemoteHeaders),
             END_CALL => parse(&request.payload).map(Self::EndCall),
+            SEND_INFO => parse(&request.payload).map(Self::SendInfo),
             _ => Err(RpcError::new(
                 RpcError::UNSUPPORTED_METHOD,
                 "Method not supported at destination",
@@ -57,7 +60,7 @@ impl EndRequest {
     /// end, so that the reply arrives before the participant leaves.
     pub(super) fn accept(&mut self, request: EndCall) -> Result<Input, RpcError> {
         let status = request.status()?;
-        request.check_headers()?;
+        check_headers(&request.headers)?;
         if self.fields.is_some() {
             return Err(invalid("call already ended"));
         }
@@ -99,6 +102,16 @@ pub(super) struct EndCall {
     status: Option<u16>,
 }
 
+/// The payload of `lk.sip.SendInfo`, as proposed in livekit/sip#740.
+#[derive(Deserialize, Default)]
+#[serde(default, deny_unknown_fields)]
+pub(in crate::call) struct SendInfo {
+    pub(in crate::call) content_type: String,
+    pub(in crate::call) body: String,
+    /// Further fields, such as Info-Package (RFC 6086 §7.2).
+    pub(in crate::call) headers: BTreeMap<String, String>,
+}
+
 impl GetRemoteHeaders {
     pub(super) fn run(&self, call: CallProfile<'_>, services: &Services) -> String {
         let filter = call.header_filter(services);
@@ -127,32 +140,32 @@ impl EndCall {
         }
         Ok(status)
     }
+}
 
-    fn check_headers(&self) -> Result<(), RpcError> {
-        let octets: usize = self
-            .headers
-            .iter()
-            .map(|(name, value)| name.len() + value.len())
-            .sum();
-        if octets > MAX_FIELD_OCTETS {
+/// Checks the header fields that a participant wants in a message.
+pub(in crate::call) fn check_headers(headers: &BTreeMap<String, String>) -> Result<(), RpcError> {
+    let octets: usize = headers
+        .iter()
+        .map(|(name, value)| name.len() + value.len())
+        .sum();
+    if octets > MAX_FIELD_OCTETS {
+        return Err(invalid(&format!(
+            "headers have {octets} octets: send {MAX_FIELD_OCTETS} at most"
+        )));
+    }
+    for (name, value) in headers {
+        check_header(name, value).map_err(|error| invalid(&format!("headers: {error}")))?;
+        // Any participant may call the method, and must not route or authenticate a message.
+        if !matches!(
+            HeaderName::of(name.as_bytes()),
+            HeaderName::Other | HeaderName::Reason
+        ) {
             return Err(invalid(&format!(
-                "headers have {octets} octets: send {MAX_FIELD_OCTETS} at most"
+                "headers has {name:?}, which the gateway sets itself: remove it"
             )));
         }
-        for (name, value) in &self.headers {
-            check_header(name, value).map_err(|error| invalid(&format!("headers: {error}")))?;
-            // Any participant may call the method, and must not route or authenticate a message.
-            if !matches!(
-                HeaderName::of(name.as_bytes()),
-                HeaderName::Other | HeaderName::Reason
-            ) {
-                return Err(invalid(&format!(
-                    "headers has {name:?}, which the gateway sets itself: remove it"
-                )));
-            }
-        }
-        Ok(())
     }
+    Ok(())
 }
 
 /// An empty payload is a request without fields.
@@ -167,15 +180,25 @@ fn parse<Request: DeserializeOwned + Default>(payload: &str) -> Result<Request, 
     })
 }
 
-fn invalid(message: &str) -> RpcError {
+pub(in crate::call) fn invalid(message: &str) -> RpcError {
     /// LiveKit's limit for the message of an error, in bytes.
     const MAX_MESSAGE: usize = 256;
     let end = message.floor_char_boundary(MAX_MESSAGE);
     RpcError::new(RpcError::APPLICATION_ERROR, &message[..end])
 }
 
+/// Tells the requester that the request has arrived. Its SDK waits only briefly for that.
+pub(super) fn acknowledge(
+    request: &RpcRequest,
+    call: &CallId,
+    participant: &RoomParticipant,
+    services: &Services,
+) {
+    participant.send_packet(request.ack(&identity(call, services)), services);
+}
+
 /// Sends the result of a method to the requester.
-pub(super) fn reply(
+pub(in crate::call) fn respond(
     request: &RpcRequest,
     result: Result<String, RpcError>,
     call: &CallId,
@@ -184,11 +207,16 @@ pub(super) fn reply(
 ) {
     let error = result.as_ref().err().map(|error| error.code);
     tracing::debug!(%call, error, "a participant has called a method of the phone");
+    participant.send_packet(
+        request.response(&identity(call, services), result),
+        services,
+    );
+}
+
+/// The identity of a call's participant, which its packets name as their sender.
+pub(in crate::call) fn identity(call: &CallId, services: &Services) -> Box<str> {
     let record = services.plane.calls().get(call);
-    let identity = record
+    record
         .and_then(|record| record.identity)
-        .unwrap_or_default();
-    for answer in request.answers(&identity, result) {
-        participant.send_packet(answer, services);
-    }
+        .unwrap_or_default()
 }

@@ -55,6 +55,8 @@ fn begin_fallback(call: &mut LiveCall, cx: &mut CallContext<'_>) {
             let is_ordered = fallback_call::order(call, &number, &trunk, cx);
             ("number", is_ordered)
         }
+        // A wait policy cannot name it.
+        Fallback::Dialled(_) => ("number", false),
         Fallback::Account(name) => ("account", ringing::ring_wait_fallback(call, &name, cx)),
         Fallback::Room(room) => ("room", move_room::to_fallback(call, room, cx)),
     };
