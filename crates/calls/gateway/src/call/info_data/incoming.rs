@@ -36,7 +36,7 @@ impl IncomingData {
             .filter(|value| types.accepts(value))
             .ok_or_else(|| {
                 let accepted = Vec::from_iter([DTMF_BODIES].into_iter().chain(types.names()));
-                refused(415).with("Accept", &accepted.join(", "))
+                Refused::new(415, ReasonCode::BadRequest).with("Accept", &accepted.join(", "))
             })?;
         if info.body().len() > MAX_BODY_LEN {
             return Err(refused(413));

@@ -5,7 +5,7 @@ mod incoming;
 mod outgoing;
 
 use tandem_limits::Rate;
-use tandem_model::attribute;
+use tandem_model::{ReasonCode, attribute};
 use tandem_rooms::{Data, RpcError, RpcRequest, Sender};
 use tandem_sip_proto::{ClientTx, Message};
 
@@ -52,7 +52,7 @@ impl LiveCall {
                 sid.is_some(),
                 cx.now,
             )
-            .inspect_err(|refused| services.notice(&self.id, refused.reason))?;
+            .inspect_err(|_| services.notice(&self.id, ReasonCode::InfoRefused))?;
         let is_sensitive = self.info.sensitive_inputs.is_active();
         tracing::debug!(call = %self.id, len = payload.len(), is_sensitive, "the data of an INFO goes to the room");
         let phone = Sender {
