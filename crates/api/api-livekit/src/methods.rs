@@ -1,6 +1,6 @@
 //! This crate's part of the table of methods. [`method_table!`] explains the rows.
 
-use tandem_api_base::methods::wrap_trunk;
+use tandem_api_base::methods::{headers_as_attributes, wrap_trunk};
 use tandem_api_base::timeouts::TimeLimit::UntilAnswer;
 use tandem_api_base::{Handles, method_table};
 use tandem_api_calls::{CallService, ClusterIndex, EgressService};
@@ -48,8 +48,8 @@ method_table! {
         "ListSIPInboundTrunk" => sip.list_sip_inbound_trunk, AnyNode Reads;
         "ListSIPOutboundTrunk" => sip.list_sip_outbound_trunk, AnyNode Reads;
         "DeleteSIPTrunk" => sip.delete_sip_trunk, Leader ChangesCatalog;
-        "CreateSIPDispatchRule" => sip.create_sip_dispatch_rule, Leader ChangesCatalog;
-        "UpdateSIPDispatchRule" => sip.update_sip_dispatch_rule, Leader ChangesCatalog;
+        "CreateSIPDispatchRule" => sip.create_sip_dispatch_rule, Leader ChangesCatalog { amend_json: headers_as_attributes };
+        "UpdateSIPDispatchRule" => sip.update_sip_dispatch_rule, Leader ChangesCatalog { amend_json: headers_as_attributes };
         "ListSIPDispatchRule" => sip.list_sip_dispatch_rule, AnyNode Reads;
         "DeleteSIPDispatchRule" => sip.delete_sip_dispatch_rule, Leader ChangesCatalog;
         "CreateSIPParticipant" => calls.create_sip_participant,

@@ -56,3 +56,15 @@ impl CallStatus {
         }
     }
 }
+
+/// Whether a call is in the room only so that its caller hears its early media. It names that caller already, but joins
+/// the caller's bridge only with its answer. Until then it must not make the room answer anybody.
+#[must_use]
+pub fn rings_for_caller(attributes: &Attributes) -> bool {
+    attributes.contains_key(attribute::BRIDGED_CALL_ID)
+        && !attributes.contains_key(attribute::BRIDGE_ID)
+        && matches!(
+            CallStatus::of(attributes),
+            Some(CallStatus::Dialing | CallStatus::Ringing)
+        )
+}

@@ -18,6 +18,7 @@ mod conference;
 mod conversation;
 mod dial_through;
 mod dialtone;
+mod end_cause;
 mod erasure;
 mod header_rules;
 mod hold;
@@ -71,7 +72,7 @@ pub use asserted::AssertedAttribute;
 pub use attribute::InvalidAttribute;
 pub use blame::Blame;
 pub use call_scope::{CallScope, Combinations};
-pub use call_status::{CallStatus, is_listening};
+pub use call_status::{CallStatus, is_listening, rings_for_caller};
 pub use callback_url::CallbackUrl;
 pub use clock::AnchoredClock;
 pub use conference::{
@@ -80,6 +81,7 @@ pub use conference::{
 };
 pub use conversation::{Conversation, Speaker, SpeechEvent, Utterance, VoiceRole};
 pub use dialtone::Dialtone;
+pub use end_cause::{EndCause, Q850Cause};
 pub use erasure::Erasure;
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;
@@ -105,9 +107,10 @@ pub use parties::{MIN_SEARCHED_LEN, PartyNumbers};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
-    ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HttpMethod, MachineDetection,
-    MachinePolicy, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent, StreamFormat, StreamSides,
-    StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent, attribute_errors,
+    ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HeaderPolicy, HttpMethod,
+    InheritedFields, MachineDetection, MachinePolicy, NotInherited, RingPolicy, RingStrategy,
+    RoutingPolicy, StatusEvent, StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy,
+    WeightedAgent, attribute_errors,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use profile::{

@@ -103,6 +103,8 @@ pub struct TrunkOptions {
     /// The host name that the peer's certificate must have when this node opens a TLS connection to it during a call;
     /// empty means none. Inbound trunks only: an outbound trunk has that name as its address.
     pub tls_name: Box<str>,
+    /// Whether callers hear the early media of their callee; `None` means that they do. Inbound trunks only.
+    pub early_media: Option<bool>,
     /// Allowed destinations, and limits on the volume of calls.
     pub limits: UsageLimits,
     /// The regions that the trunk's calls never leave. Inbound trunks only: outbound calls follow their country's route.

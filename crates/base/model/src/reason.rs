@@ -295,6 +295,8 @@ reasons! {
     TrunkRefused = "trunk-refused", Carrier, "The provider refused the call itself, and the callee was not asked.", "Check the credit of the account, and that the provider allows this gateway's address, this number and this caller.";
     /// The provider did not accept the location or the service URN of an emergency call.
     LocationRefused = "location-refused", Carrier, "The provider did not accept the location or the service URN of an emergency call, so the call was placed without them.", "Ask the provider to accept PIDF-LO, or register an address for the calling number there.";
+    /// Header fields were left out of the INVITE to a callee.
+    HeadersDropped = "headers-dropped", Caller, "A callee did not get all headers that were meant for it. They were too large or malformed, or of a kind that is never passed on, or a lent carrier does not take them.", "Name fewer headers in tandem.headers.pass, with the important ones first. Use User-to-User and X- headers, which every trunk takes.";
     /// The callee refused both offers of SRTP.
     EncryptionDeclined = "encryption-declined", Carrier, "The callee refused both offers of SRTP, so the call is not encrypted.", "Switch SRTP on at the peer, or set media_encryption to require or to disable.";
     /// The API key of a call or a script may no longer act.

@@ -3,8 +3,8 @@ use std::fmt;
 use std::ops::Deref;
 
 use crate::{
-    AgentPolicy, Attributes, InvalidAttribute, RingPolicy, RoutingPolicy, Sealed, StreamSpec,
-    UrlAttribute, VoicePolicy, WaitPolicy,
+    AgentPolicy, Attributes, HeaderPolicy, InvalidAttribute, RingPolicy, RoutingPolicy, Sealed,
+    StreamSpec, UrlAttribute, VoicePolicy, WaitPolicy,
 };
 
 /// The attributes of a dispatch rule, with the policies that they set.
@@ -27,6 +27,7 @@ pub type SealedUrls = BTreeMap<UrlAttribute, Sealed>;
 #[derive(Clone, PartialEq, Eq, Default)]
 struct Policies {
     agent: Option<Result<AgentPolicy, InvalidAttribute>>,
+    headers: Option<Result<HeaderPolicy, InvalidAttribute>>,
     wait: Option<Result<WaitPolicy, InvalidAttribute>>,
     ring: Option<Result<RingPolicy, InvalidAttribute>>,
     routing: Option<Result<RoutingPolicy, InvalidAttribute>>,
@@ -36,6 +37,12 @@ struct Policies {
 }
 
 impl RuleAttributes {
+    /// The policy of `tandem.headers.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn header_policy(&self) -> Option<&HeaderPolicy> {
+        self.policies.as_ref()?.headers.as_ref()?.as_ref().ok()
+    }
+
     /// The policy of `tandem.wait.*`; `None` if there is none, or if it is malformed.
     #[must_use]
     pub fn wait_policy(&self) -> Option<&WaitPolicy> {
@@ -75,6 +82,7 @@ impl RuleAttributes {
             return Ok(());
         };
         well_formed(policies.agent.as_ref())?;
+        well_formed(policies.headers.as_ref())?;
         well_formed(policies.wait.as_ref())?;
         well_formed(policies.ring.as_ref())?;
         well_formed(policies.routing.as_ref())?;
@@ -127,6 +135,7 @@ impl From<Attributes> for RuleAttributes {
         let forwarding = || routing.as_ref()?.as_ref().ok()?.ring_policy().map(Ok);
         let policies = Policies {
             agent: AgentPolicy::of(&attributes).transpose(),
+            headers: HeaderPolicy::of(&attributes).transpose(),
             wait: WaitPolicy::of(&attributes).transpose(),
             ring: RingPolicy::of(&attributes).transpose().or_else(forwarding),
             routing,

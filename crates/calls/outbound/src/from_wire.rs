@@ -5,15 +5,15 @@ use std::time::Duration;
 use tandem_consensus::decode_trunk;
 use tandem_model::{
     AccountId, BranchRole, CallId, CallOrigin, Dialtone, DispatchRuleId, Evidence, FailoverPolicy,
-    Forwarded, ForwardingReason, LocationObject, ParticipantSid, PartyNumbers, PhoneNumber,
-    ReasonCode, Residency, Revision, RoomName, TrunkId,
+    Forwarded, ForwardingReason, InheritedFields, LocationObject, ParticipantSid, PartyNumbers,
+    PhoneNumber, Q850Cause, ReasonCode, Residency, Revision, RoomName, TrunkId,
 };
 use tandem_usage::CallOwner;
 use tandem_wire::internal as wire;
 
 use crate::{
-    CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    Phones, PlacedCall, TrunkRoute,
+    CallFailed, Dial, Inheritance, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest,
+    OwnAddresses, Phones, PlacedCall, TrunkRoute,
 };
 
 /// Reads a request from another node.
@@ -96,10 +96,24 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         revision: Revision(request.revision),
         role,
         is_emergency: request.is_emergency,
-        passes_early_media: request.passes_early_media,
+        inheritance: Inheritance {
+            fields: inherited_fields(&request.inherited_fields),
+            passes_early_media: request.passes_early_media,
+        },
         correlation_id: request.correlation_id.map(Into::into),
         other_parties: PartyNumbers::from_map(&request.other_parties),
     })
+}
+
+fn inherited_fields(written: &[wire::InheritedField]) -> InheritedFields {
+    let mut fields = InheritedFields::default();
+    for field in written {
+        // Another release may allow more. The call is worth more than the field.
+        if let Err(error) = fields.push(&field.name, &field.value) {
+            tracing::debug!(?error, "an inherited header field is left out");
+        }
+    }
+    fields
 }
 
 fn route(route: wire::TrunkRoute) -> Option<Box<TrunkRoute>> {
@@ -184,6 +198,7 @@ pub(crate) fn failed(why: wire::Failed) -> CallFailed {
         reason: reason(&why.reason),
         sip_call_id: None,
         custom_fields: why.custom_fields.into(),
+        cause: Q850Cause::new(why.q850_cause),
     }
 }
 

@@ -9,7 +9,7 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, Shared};
 use tandem_dispatch::placement::GatewayState;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{CallId, ReasonCode};
+use tandem_model::{CallId, EndCause, ReasonCode};
 use tandem_tasks::lock;
 use tandem_usage::Denied;
 
@@ -108,8 +108,8 @@ pub struct GatewayBusy;
 pub enum Settlement {
     /// The call was answered first, and enters the room.
     Connect,
-    /// The call ends, whether it is answered or not.
-    End(ReasonCode),
+    /// The call ends, whether it is answered or not. The cause is that with which its caller has ended.
+    End(ReasonCode, EndCause),
 }
 
 /// A call that has begun.

@@ -47,8 +47,8 @@ pub use outcome::PlaceError;
 pub use place::{MAX_TRIES, Outbound};
 pub use relocate::{MoveError, MoveRequest};
 pub use request::{
-    CallFailed, Dial, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    Phones, PlacedCall,
+    CallFailed, Dial, Inheritance, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest,
+    OwnAddresses, Phones, PlacedCall,
 };
 pub use ring::Branch;
 pub use ring_step::{RingStep, RingSteps};

@@ -4,7 +4,7 @@ use futures::future::BoxFuture;
 use tandem_call::ringing::Failure;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::Unplaced;
-use tandem_model::ReasonCode;
+use tandem_model::{Q850Cause, ReasonCode};
 
 use crate::{CallFailed, PlacedCall};
 
@@ -34,6 +34,15 @@ impl PlaceError {
     #[must_use]
     pub fn reason(&self) -> ReasonCode {
         self.failure().reason()
+    }
+
+    /// The cause in the `Reason` of the callee's final response.
+    #[must_use]
+    pub fn cause(&self) -> Option<Q850Cause> {
+        match self {
+            Self::Failed(failed) => failed.cause,
+            Self::Unplaced(_) | Self::Unknown { .. } => None,
+        }
     }
 
     /// The error without its texts.

@@ -359,13 +359,15 @@ impl Outbound {
         if node == self.nodes.plane().node_id() {
             return self.gateway.settle(call, settlement).await;
         }
-        let request = wire::SettleRequest {
+        let mut request = wire::SettleRequest {
             call_id: call.to_string(),
-            end_reason: match settlement {
-                Settlement::Connect => String::new(),
-                Settlement::End(reason) => reason.code().to_owned(),
-            },
+            ..wire::SettleRequest::default()
         };
+        if let Settlement::End(reason, cause) = settlement {
+            request.end_reason = reason.code().to_owned();
+            request.q850_cause = cause.q850.map_or(0, u32::from);
+            request.is_completed_elsewhere = cause.is_completed_elsewhere;
+        }
         let settle = |channel| async { CallsClient::new(channel).settle(request).await };
         let Ok(reply) = self.nodes.peers().call(node, SETTLE_TIMEOUT, settle).await else {
             tracing::debug!(%call, node, "gateway did not confirm settlement");

@@ -7,8 +7,9 @@ use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::account_attributes;
 use tandem_model::{
     Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
-    DispatchRuleId, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid, PartyNumbers,
-    PhoneNumber, ReasonCode, Region, Residency, Revision, RoomName, TrunkId,
+    DispatchRuleId, InheritedFields, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid,
+    PartyNumbers, PhoneNumber, Q850Cause, ReasonCode, Region, Residency, Revision, RoomName,
+    TrunkId,
 };
 use tandem_usage::{CallOwner, Denied};
 
@@ -47,12 +48,23 @@ pub struct OutboundRequest {
     pub role: Option<BranchRole>,
     /// A phone has dialled an emergency number, so no list, quota or rate applies. No API client can set it.
     pub is_emergency: bool,
-    /// The caller is a phone that rings, and can hear the early media of a callee behind a trunk.
-    pub passes_early_media: bool,
+    /// The context that the call takes over from the one that has led to it.
+    pub inheritance: Inheritance,
     /// The `Call-ID` of the first call of the conversation, by which Homer links its calls.
     pub correlation_id: Option<Box<str>>,
     /// The parties of the call that has led to this one. Its INVITE and its room may name them.
     pub other_parties: PartyNumbers,
+}
+
+/// The context that a *second leg* takes over from the call on whose behalf it is placed. The default is for a call that
+/// continues no other.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct Inheritance {
+    /// Header fields for the INVITE, over whichever trunk and to whichever phone it goes. A field of the trunk or the
+    /// request replaces those with its name.
+    pub fields: InheritedFields,
+    /// The caller waits for this callee alone, and can hear its early media.
+    pub passes_early_media: bool,
 }
 
 /// The callee's address, and the caller's identity that the callee sees.
@@ -220,6 +232,8 @@ pub struct CallFailed {
     pub sip_call_id: Option<Box<str>>,
     /// The fields of the refusal, as in [`PlacedCall::custom_fields`].
     pub custom_fields: Box<str>,
+    /// The cause in the `Reason` of the final response.
+    pub cause: Option<Q850Cause>,
 }
 
 /// The error of a gateway that does not take a call. No INVITE was sent or will be sent, so another gateway may be
@@ -263,6 +277,7 @@ impl CallFailed {
             forward_to: None,
             sip_call_id: None,
             custom_fields: "".into(),
+            cause: None,
         }
     }
 }
@@ -307,10 +322,10 @@ impl OutboundRequest {
         self
     }
 
-    /// Whether the callee is in the room while it rings, so that a calling phone hears its early media.
+    /// Whether the callee is in the room while it rings, so that its caller hears its early media.
     #[must_use]
     pub fn rings_in_room(&self) -> bool {
-        self.passes_early_media && self.dial.phones.is_none()
+        self.inheritance.passes_early_media && self.dial.phones.is_none()
     }
 
     /// The same call over a trunk of its route set.

@@ -8,7 +8,7 @@ use futures::stream::FuturesUnordered;
 use futures::{FutureExt as _, StreamExt as _};
 use tandem_call::ringing::{Fork, ForkInput, ForkOutput};
 use tandem_consensus::NodeId;
-use tandem_model::{BranchRole, CallId, ReasonCode};
+use tandem_model::{BranchRole, CallId, EndCause, ReasonCode};
 use tandem_registrar_io::phones::PhoneRegistry;
 use tokio::sync::{oneshot, watch};
 
@@ -33,6 +33,13 @@ pub struct Branch {
     pub call: PlacedCall,
 }
 
+/// Why a ring must stop.
+pub(crate) struct Stop {
+    pub(crate) reason: ReasonCode,
+    /// The cause with which the caller has ended its call.
+    pub(crate) cause: EndCause,
+}
+
 enum Event {
     Placed {
         id: CallId,
@@ -49,7 +56,9 @@ pub(crate) struct Ring<'a> {
     events: FuturesUnordered<BoxFuture<'a, Event>>,
     forwardings: Forwardings,
     /// Resolves with the reason if the ringing must stop.
-    stop: BoxFuture<'static, ReasonCode>,
+    stop: BoxFuture<'static, Stop>,
+    /// The cause of the stop, once it has come.
+    cause: EndCause,
     /// Changes when a step is over. Its branches that still wait in the queue of their trunk are then not placed.
     step_over: watch::Sender<()>,
     /// Receives the lead once it is in the room.
@@ -60,7 +69,7 @@ impl<'a> Ring<'a> {
     pub(crate) fn new(
         outbound: &'a Outbound,
         phones: &'a PhoneRegistry,
-        stop: BoxFuture<'static, ReasonCode>,
+        stop: BoxFuture<'static, Stop>,
         lead: Option<oneshot::Sender<Branch>>,
     ) -> Self {
         Self {
@@ -69,6 +78,7 @@ impl<'a> Ring<'a> {
             events: FuturesUnordered::new(),
             forwardings: Forwardings::default(),
             stop,
+            cause: EndCause::default(),
             step_over: watch::Sender::new(()),
             lead,
         }
@@ -104,7 +114,7 @@ impl<'a> Ring<'a> {
                 Some(ForkOutput::End(branches, reason)) => {
                     self.step_over.send_replace(());
                     let outbound = self.outbound;
-                    let end = Settlement::End(reason);
+                    let end = Settlement::End(reason, self.cause);
                     join_all(branches.iter().map(|branch| settle(outbound, branch, end))).await;
                 }
                 None if fork.is_over() => return,
@@ -140,7 +150,10 @@ impl<'a> Ring<'a> {
             let event = tokio::select! {
                 // A caller that has hung up must not be connected, even if an answer is waiting.
                 biased;
-                reason = &mut self.stop, if is_ringing => return ForkInput::Cancelled(reason),
+                stop = &mut self.stop, if is_ringing => {
+                    self.cause = stop.cause;
+                    return ForkInput::Cancelled(stop.reason);
+                }
                 event = self.events.next() => event,
             };
             let Some(event) = event else {

@@ -7,13 +7,13 @@ use std::sync::Arc;
 
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use tandem_model::{BranchRole, ReasonCode};
+use tandem_model::{BranchRole, EndCause, ReasonCode};
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_tasks::{LocalTasks, Spawner};
 use tokio::sync::oneshot;
 use tracing::Instrument as _;
 
-use crate::ring::Ring;
+use crate::ring::{Ring, Stop};
 use crate::{
     Branch, CallFailed, Outbound, OutboundRequest, PlaceError, RingStep, RingSteps, Settlement,
 };
@@ -28,18 +28,25 @@ pub struct Ringer {
 
 /// Stops the ringing when it is dropped. A branch that is being connected still wins.
 #[must_use]
-pub struct RingHandle(oneshot::Sender<()>);
+pub struct RingHandle(oneshot::Sender<RingOrder>);
+
+enum RingOrder {
+    Detach,
+    Stop(EndCause),
+}
 
 impl RingHandle {
     /// The future resolves with `reason` when the handle is dropped.
-    fn new(reason: ReasonCode) -> (Self, BoxFuture<'static, ReasonCode>) {
-        let (sender, detached) = oneshot::channel();
+    fn new(reason: ReasonCode) -> (Self, BoxFuture<'static, Stop>) {
+        let (sender, order) = oneshot::channel();
         let stop = async move {
-            match detached.await {
+            let cause = match order.await {
                 // The handle was detached, so nothing can stop the ringing through it any more.
-                Ok(()) => std::future::pending().await,
-                Err(_) => reason,
-            }
+                Ok(RingOrder::Detach) => std::future::pending().await,
+                Ok(RingOrder::Stop(cause)) => cause,
+                Err(_) => EndCause::default(),
+            };
+            Stop { reason, cause }
         };
         (Self(sender), stop.boxed())
     }
@@ -47,7 +54,13 @@ impl RingHandle {
     /// Lets the callees ring on without their requester.
     pub fn detach(self) {
         // The ringing may be over.
-        let _ = self.0.send(());
+        let _ = self.0.send(RingOrder::Detach);
+    }
+
+    /// Stops the ringing, and tells the callees the cause with which their caller has ended.
+    pub fn stop(self, cause: EndCause) {
+        // The ringing may be over.
+        let _ = self.0.send(RingOrder::Stop(cause));
     }
 }
 
@@ -85,7 +98,7 @@ impl Ringer {
     /// Hangs up a connected branch whose caller is gone.
     pub fn dismiss(&self, branch: Branch) {
         let outbound = Arc::clone(&self.outbound);
-        let end = Settlement::End(ReasonCode::OtherPartyHangup);
+        let end = Settlement::End(ReasonCode::OtherPartyHangup, EndCause::default());
         self.spawn_for_call(async move {
             outbound.settle(branch.node, &branch.id, end).await;
         });
@@ -127,7 +140,7 @@ impl Ringer {
     fn ringing(
         &self,
         steps: RingSteps,
-        stop: BoxFuture<'static, ReasonCode>,
+        stop: BoxFuture<'static, Stop>,
         lead: Option<oneshot::Sender<Branch>>,
         report: impl FnOnce(Result<Branch, PlaceError>) + Send + 'static,
     ) -> BoxFuture<'static, ()> {

@@ -7,7 +7,7 @@
 use std::sync::{Arc, Weak};
 
 use futures::stream::{BoxStream, StreamExt as _, unfold};
-use tandem_model::CallId;
+use tandem_model::{CallId, EndCause, Q850Cause};
 use tandem_peers::upgrade;
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
@@ -153,9 +153,13 @@ impl Calls for CallsService {
     ) -> Result<Response<wire::SettleReply>, Status> {
         let gateway = upgrade(&self.gateway)?;
         let request = request.into_inner();
+        let cause = EndCause {
+            q850: Q850Cause::new(request.q850_cause),
+            is_completed_elsewhere: request.is_completed_elsewhere,
+        };
         let settlement = match request.end_reason.as_str() {
             "" => Settlement::Connect,
-            code => Settlement::End(from_wire::reason(code)),
+            code => Settlement::End(from_wire::reason(code), cause),
         };
         let call = call_id(&request.call_id)?;
         let connected = gateway.settle(&call, settlement).await;

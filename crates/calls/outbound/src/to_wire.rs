@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use tandem_consensus::encode_trunk;
-use tandem_model::{BranchRole, Dialtone, Evidence, Forwarded, ForwardingReason};
+use tandem_model::{BranchRole, Dialtone, Evidence, Forwarded, ForwardingReason, InheritedFields};
 use tandem_wire::internal as wire;
 
 use crate::{CallFailed, NotTaken, OutboundRequest, PlacedCall, TrunkRoute};
@@ -74,7 +74,8 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
             .unwrap_or_default(),
         role: role(request.role).into(),
         is_emergency: request.is_emergency,
-        passes_early_media: request.passes_early_media,
+        passes_early_media: request.inheritance.passes_early_media,
+        inherited_fields: inherited_fields(&request.inheritance.fields),
         max_forwards: request.limits.max_forwards.map(u32::from),
         transfers: request.limits.transfers.into(),
         rule_id: request
@@ -83,6 +84,16 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
             .map(ToString::to_string)
             .unwrap_or_default(),
     }
+}
+
+fn inherited_fields(fields: &InheritedFields) -> Vec<wire::InheritedField> {
+    fields
+        .iter()
+        .map(|(name, value)| wire::InheritedField {
+            name: name.to_owned(),
+            value: value.to_owned(),
+        })
+        .collect()
 }
 
 fn route(route: &TrunkRoute) -> wire::TrunkRoute {
@@ -175,6 +186,7 @@ pub(crate) fn failed(why: &CallFailed) -> wire::Failed {
         sip_phrase: why.sip_phrase.to_string(),
         custom_fields: why.custom_fields.to_string(),
         forward_to: why.forward_to.as_deref().unwrap_or_default().to_owned(),
+        q850_cause: why.cause.map_or(0, u32::from),
         reason: why.reason.code().to_owned(),
     }
 }

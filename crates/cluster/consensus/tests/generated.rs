@@ -34,7 +34,7 @@ fn generated_code_is_current() {
 }
 
 /// Settings in attributes, as beginnings of `name=value`. A release that does not know one would store and ignore it.
-const ATTRIBUTE_SETTINGS: [&str; 8] = [
+const ATTRIBUTE_SETTINGS: [&str; 9] = [
     "tandem.ring.",
     "tandem.wait.fallback=account:",
     "tandem.route.",
@@ -43,6 +43,7 @@ const ATTRIBUTE_SETTINGS: [&str; 8] = [
     "tandem.agent.",
     "tandem.info.",
     "tandem.route.forward=number:dial",
+    "tandem.headers.",
 ];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.

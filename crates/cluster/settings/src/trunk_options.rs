@@ -60,6 +60,7 @@ macro_rules! read_inbound_fields {
             called_number_header: $message.called_number_header.as_deref().map(Into::into),
             digests: $message.digests.as_deref().map(read_digests).transpose()?,
             tls_name: $message.tls_name.as_deref().map(Into::into),
+            early_media: $message.early_media.map(Some),
             ..read_common_fields!($message)
         }
     };
@@ -100,6 +101,7 @@ pub(crate) fn write_inbound_fields(options: &TrunkOptions) -> wire::SipInboundTr
         called_number_header: unless_empty(&options.called_number_header),
         digests: unless_empty(DigestOffer::name_of(options.digests)),
         tls_name: unless_empty(&options.tls_name),
+        early_media: options.early_media,
         ..wire::SipInboundTrunkInfo::default()
     }
 }

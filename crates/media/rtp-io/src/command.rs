@@ -34,6 +34,8 @@ pub(crate) enum Command {
     /// Read this shared port from now on.
     Read(Arc<SharedPort>),
     Early(LegId),
+    /// Like `Early`, but nobody hears the peer until `Start`.
+    EarlySending(LegId),
     Start(LegId),
     Update(LegId, Box<AudioStream>),
     UpdateWebRtc(LegId, Box<(Option<AudioStream>, WebRtcParameters)>),
@@ -91,6 +93,7 @@ impl Command {
             | Self::Relayed(leg, _)
             | Self::Datagram(leg, _)
             | Self::Early(leg)
+            | Self::EarlySending(leg)
             | Self::Start(leg)
             | Self::Update(leg, _)
             | Self::UpdateWebRtc(leg, _)

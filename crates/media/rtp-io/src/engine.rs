@@ -273,6 +273,7 @@ impl Engine {
             Command::Datagram(leg, datagram) => self.receive_datagram(leg, *datagram, now),
             Command::Read(port) => self.poll_shared(port),
             Command::Early(leg) => self.with(leg, Leg::start_early),
+            Command::EarlySending(leg) => self.with(leg, Leg::start_sending_early),
             Command::Start(leg) => self.with(leg, |leg| leg.start(now)),
             Command::Update(leg, stream) => self.with(leg, |leg| leg.update(*stream, now)),
             Command::UpdateWebRtc(leg, update) => {

@@ -193,7 +193,7 @@ enum Kind {
 impl Kind {
     fn of(command: &Command) -> Self {
         match command {
-            Command::Early(_) => Self::Early,
+            Command::Early(_) | Command::EarlySending(_) => Self::Early,
             Command::Start(_) => Self::Start,
             Command::Update(..) | Command::UpdateWebRtc(..) => Self::Agreement,
             Command::Trust(..) => Self::Trust,
@@ -264,6 +264,7 @@ mod tests {
             | Command::OpenStream(..)
             | Command::Tap(..)
             | Command::Early(_)
+            | Command::EarlySending(_)
             | Command::Dial(..)
             | Command::Music(..)
             | Command::Playback(..)

@@ -317,6 +317,13 @@ impl Leg {
         self.is_open = true;
     }
 
+    /// Starts only sending before the answer. Does nothing to a leg that is open.
+    pub(crate) fn start_sending_early(&mut self) {
+        if !std::mem::replace(&mut self.is_open, true) {
+            self.receiving.set_awaits_answer(true);
+        }
+    }
+
     /// Takes the DTMF key detected in the peer's audio, if there is a new one.
     pub(crate) fn take_detected_key(&mut self) -> Option<char> {
         let found = self
@@ -357,6 +364,7 @@ impl Leg {
 
     pub(crate) fn start(&mut self, now: Instant) {
         self.is_open = true;
+        self.receiving.set_awaits_answer(false);
         self.clock.start(now);
     }
 

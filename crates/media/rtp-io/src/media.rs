@@ -291,6 +291,11 @@ impl Media {
         self.send(leg, Command::Early(leg));
     }
 
+    /// Like [`Self::start_early`], but the peer's audio is dropped until [`Self::start`].
+    pub fn start_sending_early(&self, leg: LegId) {
+        self.send(leg, Command::EarlySending(leg));
+    }
+
     /// Starts audio and timeouts when the call is answered.
     pub fn start(&self, leg: LegId) {
         self.send_lazily(leg, Command::Start(leg));

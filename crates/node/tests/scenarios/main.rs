@@ -60,6 +60,7 @@ mod ringback;
 mod ringing;
 mod route_attempts;
 mod routing;
+mod second_leg;
 mod secure;
 mod sign_in;
 mod silence;

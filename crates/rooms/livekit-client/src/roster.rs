@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 
 use tandem_model::{
     Attributes, CallStatus, Hold, OtherParty, ParticipantSid, VoiceRole, WaitPolicy, attribute,
+    rings_for_caller,
 };
 use tandem_rtp_io::{Media, MixId, TrackInput, TrackPacket};
 use tandem_wire::livekit as wire;
@@ -122,8 +123,11 @@ impl Roster {
             is_stream: from_wire::is_stream(info),
             identity: info.identity.clone(),
             version: info.version,
-            is_audible: info.kind() == Kind::Sip
-                || info.tracks.iter().any(|track| is_audio(&track)),
+            is_audible: if is_call {
+                !rings_for_caller(&attributes)
+            } else {
+                info.tracks.iter().any(|track| is_audio(&track))
+            },
             has_encrypted_audio: info
                 .tracks
                 .iter()

@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use tandem_model::{Attributes, OtherParty, ParticipantSid, TrackId, VoiceRole};
+use tandem_model::{Attributes, OtherParty, ParticipantSid, Q850Cause, TrackId, VoiceRole};
 
 use crate::{Departure, LifecycleEvent, ParticipantInfo, RemovalReason};
 
@@ -72,6 +72,8 @@ pub enum Notification {
     Unattended,
     /// The other party has left the bridge of a call that outlasts it.
     BridgeEnded,
+    /// The other party leaves the bridge, and its peer has sent this cause. Precedes the end of the bridge.
+    OtherPartyCause(Q850Cause),
     /// The state of the other calls has changed, as this call sees it.
     OtherParty(OtherParty),
     /// The participant's permissions no longer allow this track, which has been unpublished.

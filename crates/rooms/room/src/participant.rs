@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use tandem_model::{
     CallStatus, ConferenceRole, ConferenceState, ConferenceStatus, Hold, OtherParty,
-    ParticipantSid, TrackId, VoiceRole, attribute, is_listening,
+    ParticipantSid, TrackId, VoiceRole, attribute, is_listening, rings_for_caller,
 };
 
 use crate::call_features::CallFeatures;
@@ -232,10 +232,12 @@ impl Participant {
     }
 
     /// Whether this participant gives the others something to hear, so that a ringing call is answered. Another phone
-    /// counts while it rings, or two callers would wait for each other.
+    /// counts while it rings, or two callers would wait for each other. A callee that rings for its caller does not.
     pub(crate) fn is_audible(&self) -> bool {
         let is_phone = self.profile.kind == ParticipantKind::Sip;
-        !self.profile.permissions.is_hidden && (is_phone || self.has_audio_track())
+        !self.profile.permissions.is_hidden
+            && (is_phone || self.has_audio_track())
+            && !(is_phone && rings_for_caller(&self.profile.attributes))
     }
 
     /// The name of an agent or a stream that phones can hear; `None` for all other participants.
@@ -294,7 +296,7 @@ impl Participant {
         self.features.requests_recording
     }
 
-    fn attribute(&self, name: &str) -> Option<&str> {
+    pub(crate) fn attribute(&self, name: &str) -> Option<&str> {
         self.profile.attributes.get(name).map(AsRef::as_ref)
     }
 

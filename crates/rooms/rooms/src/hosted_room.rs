@@ -518,6 +518,9 @@ impl HostedRoom {
                 sink.room_event(RoomEvent::Fault(ReasonCode::EncryptedAudio))
             }
             Notification::BridgeEnded => sink.room_event(RoomEvent::BridgeEnded),
+            Notification::OtherPartyCause(cause) => {
+                sink.room_event(RoomEvent::OtherPartyCause(cause))
+            }
             Notification::OtherParty(state) => sink.room_event(RoomEvent::OtherParty(state)),
             Notification::Unattended => sink.room_event(RoomEvent::Unattended),
             Notification::Removed { reason, attributes } => {
@@ -551,6 +554,9 @@ impl HostedRoom {
                 debug!(%room, %participant, "a participant has somebody to hear")
             }
             Notification::BridgeEnded => debug!(%room, %participant, "a call outlasts its bridge"),
+            Notification::OtherPartyCause(cause) => {
+                debug!(%room, %participant, %cause, "the other party of a call ends with a cause")
+            }
             Notification::OtherParty(state) => {
                 debug!(%room, %participant, ?state, "the other party of a call has changed its state")
             }

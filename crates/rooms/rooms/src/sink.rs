@@ -8,7 +8,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_model::{
-    Attributes, OtherParty, ParticipantSid, ReasonCode, Residency, SpeechEvent, TrackId,
+    Attributes, OtherParty, ParticipantSid, Q850Cause, ReasonCode, Residency, SpeechEvent, TrackId,
 };
 use tandem_room::{Departure, JoinError, ParticipantInfo, RemovalReason, RoomInfo};
 use tandem_rtc_io::PeerId;
@@ -201,6 +201,8 @@ pub enum RoomEvent {
     /// The other party has left this call's bridge (calls that end together), but this call is marked to stay in the
     /// room.
     BridgeEnded,
+    /// The other party leaves this call's bridge, and its peer has sent this cause. Precedes the end of the bridge.
+    OtherPartyCause(Q850Cause),
     /// The state of the other calls has changed. It is [`OtherParty::Normal`] when a call enters a room.
     OtherParty(OtherParty),
     /// The call is answered, and a recorder is in its room.

@@ -204,6 +204,7 @@ impl ParticipantSink for Inbox {
             | RoomEvent::Recorded
             | RoomEvent::Speech(_)
             | RoomEvent::BridgeEnded
+            | RoomEvent::OtherPartyCause(_)
             | RoomEvent::OtherParty(_)
             | RoomEvent::Fault(_) => {}
         }

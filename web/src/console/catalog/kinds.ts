@@ -245,6 +245,13 @@ export const INBOUND_TRUNK: Kind = {
       label: "TLS certificate name",
       hint: "A host name in the carrier's certificate, for TLS connections that Tandem opens during a call.",
     },
+    {
+      name: "early_media",
+      label: "Early media",
+      type: "switch",
+      options: MEDIUM.options,
+      hint: "By default, a forwarded caller hears the callee's announcements before the answer.",
+    },
     {name: "krisp_enabled", label: "Remove background noise", type: "flag"},
     INFO_TYPES,
     REGIONS,

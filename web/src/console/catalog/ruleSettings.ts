@@ -217,6 +217,16 @@ const TWILIO: Setting[] = [
   },
 ];
 
+const HEADERS: Partial<Setting> = {parent: "attributes", group: "SIP headers", offeredFor: ANSWERING};
+const HEADER_SETTINGS: Setting[] = [
+  {
+    ...HEADERS,
+    name: "tandem.headers.pass",
+    label: "Pass headers on",
+    hint: "The caller's headers that a forwarded or transferred call keeps, such as User-to-User,X-*. None by default.",
+  },
+];
+
 const STATUS: Partial<Setting> = {parent: "attributes", group: "Status callbacks", offeredFor: ANSWERING};
 const STATUS_SETTINGS: Setting[] = [
   {...STATUS, name: "tandem.voice.status_url", label: "Call status URL", hint: "Gets Twilio's status callbacks."},
@@ -265,7 +275,7 @@ const ROUTING: Setting[] = [
   },
 ];
 
-export const FOLDED_RULE_GROUPS = [AGENT, RING, VOICE, STREAM, WAIT, STATUS, ROUTE].map(({group}) => group);
+export const FOLDED_RULE_GROUPS = [AGENT, RING, VOICE, STREAM, WAIT, HEADERS, STATUS, ROUTE].map(({group}) => group);
 
 export const RULE_SETTINGS = [
   ...MATCHING,
@@ -275,6 +285,7 @@ export const RULE_SETTINGS = [
   ...TWILIO,
   ...STREAMING,
   ...WAITING,
+  ...HEADER_SETTINGS,
   ...STATUS_SETTINGS,
   ...ROUTING,
   OTHER_ATTRIBUTES,

@@ -10,6 +10,7 @@ mod json;
 mod method;
 pub mod rest;
 pub mod route;
+mod rule_headers;
 mod shares;
 
 use futures::future::BoxFuture;
@@ -17,6 +18,7 @@ use futures::future::BoxFuture;
 pub use self::invocation::Invocation;
 pub use self::json::wrap_trunk;
 pub use self::method::{Effect, Method, ServedBy};
+pub use self::rule_headers::headers_as_attributes;
 use crate::ApiError;
 use crate::request::Reply;
 

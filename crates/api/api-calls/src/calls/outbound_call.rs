@@ -27,7 +27,7 @@ use tandem_model::{
     ReasonCode, Region, Residency, Revision, TrunkId, VoicePolicy, attribute_errors,
     international_prefix,
 };
-use tandem_outbound::{Dial, OutboundLimits, OutboundParticipant, OutboundRequest};
+use tandem_outbound::{Dial, Inheritance, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_settings::{read_encryption, read_include, read_map, read_media};
 use tandem_wire::livekit as wire;
 
@@ -261,7 +261,7 @@ impl CallService {
             ends_with_asker: !context.has_idempotency_key,
             may_be_repeat: context.has_idempotency_key,
             is_emergency: false,
-            passes_early_media: false,
+            inheritance: Inheritance::default(),
             role: None,
             revision,
         })

@@ -17,6 +17,8 @@ pub const LK_SIP_PREFIX: &str = "lk.sip.";
 pub const INFO_TOPIC: &str = "lk.sip.info";
 /// Begins the names that [`AgentPolicy`](crate::AgentPolicy) reads.
 pub const AGENT_PREFIX: &str = "tandem.agent.";
+/// Begins the names that [`HeaderPolicy`](crate::HeaderPolicy) reads.
+pub const HEADERS_PREFIX: &str = "tandem.headers.";
 /// Begins the names that [`WaitPolicy`](crate::WaitPolicy) reads.
 pub const WAIT_PREFIX: &str = "tandem.wait.";
 /// Begins the names that [`RingPolicy`](crate::RingPolicy) reads.
@@ -110,6 +112,10 @@ attributes! {
         "Forwards calls. With `number:dialled`, the rule must name inbound trunks that have addresses or a password.";
     ROUTE_AGENTS = "tandem.route.agents", Text("up to 32 agents with weights from 0 to 65,535"), RULES,
         "Splits the calls between agents, as in `old=9,new=1`.";
+
+    HEADERS_PASS = "tandem.headers.pass", Text("up to 32 header names, separated by commas"), INBOUND,
+        "The headers of the caller's INVITE that its callees get, such as `User-to-User,X-*`. By default they get none.";
+    HEADERS_ADD = "tandem.headers.add.", TEXT, INBOUND, "A header that the callees get, in place of the caller's header with that name.";
 
     STREAM_URL = "tandem.stream.url", Text("a `ws` or `wss` URL"), AT_START, "The bot that gets the call's audio.";
     STREAM_FORMAT = "tandem.stream.format", Choice(&["twilio", "pcm"]), AT_START,
@@ -209,6 +215,8 @@ attributes! {
         "The other party of the bridge. The call ends if its room lacks that party for too long.";
     BRIDGE_WAIT_SECONDS = "sip.bridgeWaitSeconds", Text("seconds"), Reserved,
         "How long the call has waited for that party, so that the wait does not begin again in a new room.";
+    Q850_CAUSE = "sip.q850Cause", Text("1 to 127"), Reserved,
+        "At the end of a call in a bridge: the Q.850 cause that its peer has sent, which the other party gets too.";
     OUTLASTS_BRIDGE = "sip.outlastsBridge", FLAG, Reserved,
         "The call stays when it is the last one of its bridge, because its TwiML goes on.";
     REFERRER_CALL_ID = "sip.referrerCallID", ID, Reserved,
@@ -255,11 +263,17 @@ pub fn describes_phone(name: &str) -> bool {
     name.starts_with("sip.") || name.starts_with(LK_SIP_PREFIX)
 }
 
-/// Whether an attribute of a rule or a request is kept from the participant. These attributes have URLs, which often
+/// Whether an attribute of a rule or a request is kept from the participant. These attributes have URLs or headers, which often
 /// contain tokens, and all guests of a room read the attributes of its participants.
 #[must_use]
 pub fn is_private(name: &str) -> bool {
-    [STREAM_PREFIX, VOICE_PREFIX, ROUTE_PREFIX, MACHINE_PREFIX]
-        .iter()
-        .any(|prefix| name.starts_with(prefix))
+    [
+        STREAM_PREFIX,
+        VOICE_PREFIX,
+        ROUTE_PREFIX,
+        MACHINE_PREFIX,
+        HEADERS_PREFIX,
+    ]
+    .iter()
+    .any(|prefix| name.starts_with(prefix))
 }

@@ -4,6 +4,7 @@
 //! Parsers return their error as a *remedy*: a text that tells the user what to write.
 
 mod agent;
+mod headers;
 mod machine;
 mod ring;
 mod routing;
@@ -12,6 +13,7 @@ mod voice;
 mod wait;
 
 pub use agent::AgentPolicy;
+pub use headers::{HeaderPolicy, InheritedFields, NotInherited};
 pub use machine::{AnsweredBy, MachineDetection, MachinePolicy};
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
 pub use routing::{RoutingPolicy, WeightedAgent};
@@ -45,6 +47,7 @@ pub fn attribute_errors(
 ) -> impl Iterator<Item = InvalidAttribute> {
     let of_policies = [
         AgentPolicy::of(attributes).err(),
+        HeaderPolicy::of(attributes).err(),
         WaitPolicy::of(attributes).err(),
         RingPolicy::of(attributes).err(),
         RoutingPolicy::of(attributes).err(),

@@ -3106,6 +3106,10 @@ pub struct SipInboundTrunkInfo {
     /// call, such as sip.example.com. Empty is none. Absent in a replace keeps what is stored.
     #[prost(string, optional, tag = "89")]
     pub tls_name: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: whether callers hear the early media of the number that their call is forwarded to; true by default.
+    /// Absent in a replace keeps what is stored.
+    #[prost(bool, optional, tag = "96")]
+    pub early_media: ::core::option::Option<bool>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipInboundTrunkUpdate {
@@ -3158,6 +3162,9 @@ pub struct SipInboundTrunkUpdate {
     /// Tandem's own. Empty removes the name.
     #[prost(string, optional, tag = "89")]
     pub tls_name: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own.
+    #[prost(bool, optional, tag = "96")]
+    pub early_media: ::core::option::Option<bool>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SipOutboundTrunkInfo {

@@ -16927,6 +16927,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPInboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -17017,6 +17020,9 @@ impl serde::Serialize for SipInboundTrunkInfo {
         if let Some(v) = self.tls_name.as_ref() {
             struct_ser.serialize_field("tls_name", v)?;
         }
+        if let Some(v) = self.early_media.as_ref() {
+            struct_ser.serialize_field("early_media", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -17081,6 +17087,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             "digests",
             "tls_name",
             "tlsName",
+            "early_media",
+            "earlyMedia",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -17116,6 +17124,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
             CalledNumberHeader,
             Digests,
             TlsName,
+            EarlyMedia,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17169,6 +17178,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             "calledNumberHeader" | "called_number_header" => Ok(GeneratedField::CalledNumberHeader),
                             "digests" => Ok(GeneratedField::Digests),
                             "tlsName" | "tls_name" => Ok(GeneratedField::TlsName),
+                            "earlyMedia" | "early_media" => Ok(GeneratedField::EarlyMedia),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17219,6 +17229,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                 let mut called_number_header__ = None;
                 let mut digests__ = None;
                 let mut tls_name__ = None;
+                let mut early_media__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::SipTrunkId => {
@@ -17413,6 +17424,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                             }
                             tls_name__ = map_.next_value()?;
                         }
+                        GeneratedField::EarlyMedia => {
+                            if early_media__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("earlyMedia"));
+                            }
+                            early_media__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17450,6 +17467,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkInfo {
                     called_number_header: called_number_header__,
                     digests: digests__,
                     tls_name: tls_name__,
+                    early_media: early_media__,
                 })
             }
         }
@@ -17464,6 +17482,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -17585,6 +17606,9 @@ impl serde::Serialize for SipInboundTrunkUpdate {
         if let Some(v) = self.tls_name.as_ref() {
             struct_ser.serialize_field("tls_name", v)?;
         }
+        if let Some(v) = self.early_media.as_ref() {
+            struct_ser.serialize_field("early_media", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -17630,6 +17654,8 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             "digests",
             "tls_name",
             "tlsName",
+            "early_media",
+            "earlyMedia",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -17655,6 +17681,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
             CalledNumberHeader,
             Digests,
             TlsName,
+            EarlyMedia,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17698,6 +17725,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             "calledNumberHeader" | "called_number_header" => Ok(GeneratedField::CalledNumberHeader),
                             "digests" => Ok(GeneratedField::Digests),
                             "tlsName" | "tls_name" => Ok(GeneratedField::TlsName),
+                            "earlyMedia" | "early_media" => Ok(GeneratedField::EarlyMedia),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17738,6 +17766,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                 let mut called_number_header__ = None;
                 let mut digests__ = None;
                 let mut tls_name__ = None;
+                let mut early_media__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Numbers => {
@@ -17866,6 +17895,12 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                             }
                             tls_name__ = map_.next_value()?;
                         }
+                        GeneratedField::EarlyMedia => {
+                            if early_media__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("earlyMedia"));
+                            }
+                            early_media__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17893,6 +17928,7 @@ impl<'de> serde::Deserialize<'de> for SipInboundTrunkUpdate {
                     called_number_header: called_number_header__,
                     digests: digests__,
                     tls_name: tls_name__,
+                    early_media: early_media__,
                 })
             }
         }

@@ -540,9 +540,19 @@ pub struct PlaceRequest {
     /// A phone has dialled an emergency number. No list, quota or rate applies.
     #[prost(bool, tag = "105")]
     pub is_emergency: bool,
-    /// The caller is a phone that rings, and can hear the early media of a callee behind a trunk.
+    /// The caller waits for this callee alone, and can hear its early media.
     #[prost(bool, tag = "106")]
     pub passes_early_media: bool,
+    /// The header fields that the call inherits from the one that has led to it.
+    #[prost(message, repeated, tag = "140")]
+    pub inherited_fields: ::prost::alloc::vec::Vec<InheritedField>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct InheritedField {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub value: ::prost::alloc::string::String,
 }
 /// The trunks that a route set offers for one call.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -691,6 +701,9 @@ pub struct Failed {
     /// The X- and User-to-User fields of the callee's refusal, as lines `name:value`.
     #[prost(string, tag = "120")]
     pub custom_fields: ::prost::alloc::string::String,
+    /// The Q.850 cause in the Reason of the final response. 0 for none.
+    #[prost(uint32, tag = "140")]
+    pub q850_cause: u32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HasPlacedRequest {
@@ -709,6 +722,12 @@ pub struct SettleRequest {
     /// The reason code with which the call ends. Empty to connect it.
     #[prost(string, tag = "2")]
     pub end_reason: ::prost::alloc::string::String,
+    /// The Q.850 cause with which the caller has ended its own call. 0 for none.
+    #[prost(uint32, tag = "140")]
+    pub q850_cause: u32,
+    /// The caller has cancelled its call because another phone has answered.
+    #[prost(bool, tag = "141")]
+    pub is_completed_elsewhere: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SettleReply {
@@ -7341,7 +7360,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 8, 9, 10, 11, 12, 13, 45, 105, 160"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 140, 8, 9, 10, 11, 12, 13, 45, 105, 160"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -7373,6 +7392,9 @@ pub mod room_notice {
         /// The other party has left the bridge of a call that outlasts it.
         #[prost(message, tag = "36")]
         BridgeEnded(super::Done),
+        /// The other party leaves the bridge with this Q.850 cause. Precedes `removed` or `bridge_ended`.
+        #[prost(uint32, tag = "140")]
+        OtherPartyCause(u32),
         /// A reason code for the call's record.
         #[prost(string, tag = "8")]
         Fault(::prost::alloc::string::String),

@@ -34,6 +34,7 @@ use crate::command::ReferOutcome;
 use crate::forwarders::media_cookie;
 use crate::record;
 use crate::services::Services;
+use crate::sip::headers;
 use crate::stats::{count_application, count_attempt};
 
 impl LiveCall {
@@ -253,15 +254,7 @@ impl LiveCall {
                     );
                 }
             }
-            Output::Cancel(reason) => {
-                let fields = self.closing_fields(cx.services);
-                if let Side::Outbound(outbound) = &mut self.side
-                    && outbound.cancel(reason, &fields, cx.services, cx.endpoint, cx.now)
-                {
-                    // The call is released without waiting for the callee's response, which is normally 487 (RFC 3261 §9.2).
-                    self.final_status = 487;
-                }
-            }
+            Output::Cancel(reason) => self.cancel(reason, cx),
             Output::RingCallees => return ringing::ring_callees(self, cx),
             Output::ReportOutcome => {
                 if let Side::Outbound(outbound) = &mut self.side {
@@ -295,6 +288,19 @@ impl LiveCall {
             Output::Release(reason) => self.release(reason, cx),
         }
         None
+    }
+
+    fn cancel(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        let is_completed_elsewhere = reason == ReasonCode::AnsweredElsewhere
+            || self.parts.cause.inherited(cx.now).is_completed_elsewhere;
+        let fields = self.closing_fields(cx.services, cx.now);
+        let fields = headers::for_cancel(fields, is_completed_elsewhere);
+        if let Side::Outbound(outbound) = &mut self.side
+            && outbound.cancel(&fields, cx.services, cx.endpoint, cx.now)
+        {
+            // The call is released without waiting for the callee's response, which is normally 487 (RFC 3261 §9.2).
+            self.final_status = 487;
+        }
     }
 
     fn set_status(&mut self, status: CallStatus, cx: &mut CallContext<'_>) {

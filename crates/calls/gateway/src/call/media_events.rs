@@ -132,7 +132,9 @@ pub(super) fn handle_info(
 
 /// Handles a DTMF key that arrived in this way.
 fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallContext<'_>) {
-    if !call.dtmf.register_press(source, key, cx.now) {
+    // Like its audio, the keys of a trunk's caller reach no callee before the answer.
+    let is_too_early = call.has_early_answer() && call.info.account.is_none();
+    if is_too_early || !call.dtmf.register_press(source, key, cx.now) {
         return;
     }
     call.parts.agent.excuse();

@@ -20,6 +20,7 @@
 mod agent;
 mod authority;
 mod beep;
+mod cause;
 mod details;
 mod dialog;
 mod drive;
@@ -159,6 +160,7 @@ parts! {
         incoming_data: info_data::IncomingData,
         outgoing_data: info_data::OutgoingData,
         details: details::DetailsWriter,
+        cause: cause::CauseRelay,
     }
 }
 
@@ -324,7 +326,7 @@ struct Inbound {
     invite: Option<ServerTx>,
     /// Reliable provisional responses, if the caller requires them and no final response was sent.
     reliable: Option<Reliable>,
-    /// Present while a phone hears the early media of its callee.
+    /// Present while the caller hears the early media of its callee.
     early: Option<Box<EarlyAnswer>>,
     trunk: Option<Arc<InboundTrunk>>,
     /// With the changes that a routing callback or a weight has made for this call.
@@ -488,11 +490,15 @@ impl LiveCall {
     }
 
     /// Custom header fields of the BYE, CANCEL or refusal that ends a call. Requested fields replace those of the trunk.
-    fn closing_fields(&self, services: &Services) -> Vec<(String, String)> {
+    /// The cause of the other leg is among them.
+    fn closing_fields(&self, services: &Services, now: Instant) -> Vec<(String, String)> {
         let mut fields = self
             .profile()
             .fields(false, || self.participant.attributes(services));
         self.end_request.apply_to(&mut fields);
+        if let Some(cause) = self.parts.cause.inherited(now).q850 {
+            headers::add_cause(&mut fields, cause);
+        }
         fields
     }
 

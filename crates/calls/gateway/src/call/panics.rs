@@ -100,7 +100,7 @@ impl LiveCall {
                 cx.send_plain_bye(&self.id, dialog, ReasonCode::Internal, requests);
             }
         } else if let Side::Outbound(outbound) = &mut self.side {
-            if outbound.cancel(ReasonCode::Internal, &[], cx.services, cx.endpoint, cx.now) {
+            if outbound.cancel(&[], cx.services, cx.endpoint, cx.now) {
                 self.final_status = 487;
             }
         } else if let (Some(invite), 0) = (self.side.received_invite(), self.final_status) {

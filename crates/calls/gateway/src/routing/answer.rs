@@ -21,7 +21,7 @@ pub(crate) struct Answer {
     pub(super) room: Option<RoomName>,
     pub(super) agent: Option<AgentDispatch>,
     pub(super) metadata: Option<Box<str>>,
-    /// Also has `stream`, `voice_url` and `forward`, as the attributes with which a rule would set them.
+    /// Also has `stream`, `voice_url`, `headers` and `forward`, as the attributes with which a rule would set them.
     pub(super) attributes: Attributes,
 }
 
@@ -67,10 +67,11 @@ impl Answer {
             "metadata" => self.metadata = Some(text(name, value)?.into()),
             "attributes" => self.set_attributes(value)?,
             "stream" => self.set_stream(value)?,
+            "headers" => self.set_headers(value)?,
             "voice_url" => self.insert(attribute::VOICE_URL, text(name, value)?),
             "forward" => self.insert(attribute::ROUTE_FORWARD, text(name, value)?),
             _ => {
-                let known = "write room_name, pin, agent, stream, voice_url, metadata, attributes, forward or refuse";
+                let known = "write room_name, pin, agent, stream, voice_url, metadata, attributes, headers, forward or refuse";
                 return Err(wrong(name, known));
             }
         }
@@ -99,6 +100,15 @@ impl Answer {
                 "sample_rate" if value.is_u64() => self.insert(&attribute, &value.to_string()),
                 _ => self.insert(&attribute, text(&format!("stream.{key}"), value)?),
             }
+        }
+        Ok(())
+    }
+
+    /// The names and values are checked later, like the attributes of a rule.
+    fn set_headers(&mut self, headers: &Value) -> Result<(), BadAnswer> {
+        for (name, value) in fields("headers", headers)? {
+            let value = text(&format!("headers.{name}"), value)?;
+            self.insert(&[attribute::HEADERS_ADD, name].concat(), value);
         }
         Ok(())
     }

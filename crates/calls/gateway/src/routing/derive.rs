@@ -121,6 +121,16 @@ fn attributes(of_rule: &Attributes, answer: &Answer) -> RuleAttributes {
             has(&answer.attributes, attribute::RING_ACCOUNTS),
         );
     }
+    // Case does not matter in the name of a header, so the answer's spelling replaces any other.
+    attributes.retain(|name, _| {
+        let is_replaced = || {
+            answer
+                .attributes
+                .keys()
+                .any(|other| other.eq_ignore_ascii_case(name))
+        };
+        !(name.starts_with(attribute::HEADERS_ADD) && is_replaced())
+    });
     for (name, value) in &answer.attributes {
         if value.is_empty() {
             attributes.remove(name);

@@ -42,6 +42,9 @@ pub(crate) fn of(answer: &Answer) -> Vec<(Box<str>, Box<str>)> {
 }
 
 fn field_name(attribute: &str) -> String {
+    if let Some(header) = attribute.strip_prefix(attribute::HEADERS_ADD) {
+        return format!("headers.{header}");
+    }
     match (attribute, attribute.strip_prefix(attribute::STREAM_PREFIX)) {
         (attribute::ROUTE_FORWARD, _) => "forward".to_owned(),
         (attribute::VOICE_URL, _) => "voice_url".to_owned(),
@@ -51,8 +54,9 @@ fn field_name(attribute: &str) -> String {
 }
 
 fn shown_value(attribute: &str, value: &str) -> String {
-    let is_free_text =
-        attribute.starts_with(attribute::STREAM_PARAMETER) || attribute == attribute::VOICE_TWIML;
+    let is_free_text = attribute.starts_with(attribute::STREAM_PARAMETER)
+        || attribute.starts_with(attribute::HEADERS_ADD)
+        || attribute == attribute::VOICE_TWIML;
     if is_secret(attribute) || is_free_text {
         return HIDDEN.to_owned();
     }

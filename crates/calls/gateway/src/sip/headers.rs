@@ -1,10 +1,12 @@
 //! Converts header fields to attributes, and attributes to header fields.
 
-use tandem_model::{Attributes, HeaderRules};
+use tandem_model::{Attributes, HeaderRules, Q850Cause};
 use tandem_sip_proto::{Message, check_header};
 
 /// Maximum recorded length of a peer's `Reason`, in characters.
 const MAX_PEER_REASON: usize = 200;
+/// Some phones compare the text, and not the cause.
+const COMPLETED_ELSEWHERE: &str = "SIP;cause=200;text=\"Call completed elsewhere\"";
 
 /// Whether the caller requests privacy (RFC 3323 §4.2, RFC 3325 §9.3).
 pub(crate) fn asks_for_privacy(invite: &Message) -> bool {
@@ -59,18 +61,45 @@ pub(crate) fn reason(status: u16, reason: tandem_model::ReasonCode) -> String {
 /// Puts our `Reason` before the fields of a message that ends a call, unless the application has set its own: a message
 /// may have only one for the protocol SIP (RFC 3326 §2).
 pub(crate) fn with_reason(mut fields: Vec<(String, String)>, own: String) -> Vec<(String, String)> {
-    let is_for_sip = |value: &str| {
-        value
-            .get(..3)
-            .is_some_and(|protocol| protocol.eq_ignore_ascii_case("SIP"))
-    };
-    if !fields
-        .iter()
-        .any(|(name, value)| name.eq_ignore_ascii_case("Reason") && is_for_sip(value))
-    {
+    if !has_reason(&fields, "SIP") {
         fields.insert(0, ("Reason".to_owned(), own));
     }
     fields
+}
+
+/// Adds the cause of the call's other leg to the fields of a message that ends a call, unless the application has set one.
+pub(crate) fn add_cause(fields: &mut Vec<(String, String)>, cause: Q850Cause) {
+    if !has_reason(fields, "Q.850") {
+        fields.push(("Reason".to_owned(), format!("Q.850;cause={cause}")));
+    }
+}
+
+/// The fields of a CANCEL, which has one field of each name. With "completed elsewhere", the phone does not list a missed
+/// call (RFC 3326 §3.1).
+pub(crate) fn for_cancel(
+    mut fields: Vec<(String, String)>,
+    is_completed_elsewhere: bool,
+) -> Vec<(String, String)> {
+    if is_completed_elsewhere {
+        fields = with_reason(fields, COMPLETED_ELSEWHERE.to_owned());
+    }
+    let reasons: Vec<_> = fields
+        .extract_if(.., |(name, _)| name.eq_ignore_ascii_case("Reason"))
+        .map(|(_, value)| value)
+        .collect();
+    if !reasons.is_empty() {
+        fields.push(("Reason".to_owned(), reasons.join(", ")));
+    }
+    fields
+}
+
+fn has_reason(fields: &[(String, String)], protocol: &str) -> bool {
+    fields.iter().any(|(name, value)| {
+        name.eq_ignore_ascii_case("Reason")
+            && value
+                .get(..protocol.len())
+                .is_some_and(|own| own.eq_ignore_ascii_case(protocol))
+    })
 }
 
 /// All `Reason` fields of a peer's message, as one line.

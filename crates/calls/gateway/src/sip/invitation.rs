@@ -65,6 +65,31 @@ pub(crate) fn invitation(
     }
 }
 
+/// Adds the inherited fields that the trunk `takes`, and whose names the INVITE does not have yet.
+pub(crate) fn add_inherited(
+    invitation: &mut Invitation,
+    request: &OutboundRequest,
+    takes: impl Fn(&str) -> bool,
+) {
+    // No field that a caller has chosen may make a carrier reject an emergency call.
+    if request.is_emergency {
+        return;
+    }
+    let own = &invitation.headers;
+    let added: Headers = request
+        .inheritance
+        .fields
+        .iter()
+        .filter(|(name, _)| takes(name))
+        .filter(|(name, _)| {
+            !own.iter()
+                .any(|(other, _)| other.eq_ignore_ascii_case(name))
+        })
+        .map(|(name, value)| (name.to_owned(), value.into()))
+        .collect();
+    invitation.headers.extend(added);
+}
+
 /// The parties of a request, as its trunk writes them.
 pub(crate) fn parties(
     request: &OutboundRequest,

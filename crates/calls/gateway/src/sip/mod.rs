@@ -4,6 +4,7 @@ pub(crate) mod dialog_tags;
 pub(crate) mod evidence;
 pub(crate) mod header_filter;
 pub(crate) mod headers;
+pub(crate) mod inherited;
 pub(crate) mod invitation;
 pub(crate) mod next_hop;
 pub(crate) mod offer;

@@ -1,6 +1,6 @@
 //! Reasons of failed outbound calls.
 
-use tandem_model::ReasonCode;
+use tandem_model::{Q850Cause, ReasonCode};
 use tandem_outbound::CallFailed;
 use tandem_sip_proto::{Failure, HeaderName, Message, Refused, RefusedBy};
 
@@ -39,6 +39,7 @@ pub(crate) fn failed(refused: &Refused, call: RefusedCall) -> CallFailed {
         RefusedBy::BrokenAnswer => ReasonCode::ProtocolError,
     };
     CallFailed {
+        cause: refused.message.as_ref().and_then(q850_cause),
         sip_status: refused.message.as_ref().map(Message::status),
         sip_phrase: refused.message.as_ref().map(text).unwrap_or_default(),
         ..CallFailed::without_status(reason)
@@ -58,6 +59,19 @@ pub(crate) fn has_cause_of_callee(refused: &Refused) -> bool {
             "sip" => matches!(cause, 480 | 486 | 600..=699),
             _ => false,
         })
+}
+
+/// The first valid Q.850 cause in the `Reason` fields of a message.
+pub(crate) fn q850_cause(message: &Message) -> Option<Q850Cause> {
+    causes(message, "q.850").find_map(|cause| Q850Cause::new(cause.into()))
+}
+
+/// The causes in the `Reason` fields of a message for a protocol, which is in lower case.
+pub(crate) fn causes(message: &Message, protocol: &str) -> impl Iterator<Item = u16> {
+    message
+        .list(HeaderName::Reason)
+        .filter_map(protocol_and_cause)
+        .filter_map(move |(own, cause)| (own == protocol).then_some(cause))
 }
 
 /// The protocol is in lower case.

@@ -122,7 +122,8 @@ fn shown_name(written: &[u8]) -> Option<&[u8]> {
     }
 }
 
-fn is_anonymous(name: &str) -> bool {
+/// Whether a field of this kind is shown although the number is hidden.
+pub(crate) fn is_anonymous(name: &str) -> bool {
     let is_custom = name
         .get(..2)
         .is_some_and(|prefix| prefix.eq_ignore_ascii_case("X-"));

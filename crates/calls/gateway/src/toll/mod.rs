@@ -21,6 +21,7 @@ use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
 use tandem_usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 
+pub(crate) use self::lent_carrier::{drops_inherited, takes_header};
 use self::operator_carrier::OperatorCarrier;
 use self::policy::TollPolicy;
 use crate::record;

@@ -119,6 +119,7 @@ async fn requester_gets_answer_or_failure() {
         sip_call_id: None,
         custom_fields: "X-Queue:full\n".into(),
         forward_to: None,
+        cause: tandem_model::Q850Cause::new(17),
         sip_status: Some(486),
         sip_phrase: "Busy Here".into(),
         reason: ReasonCode::CallerHangup,

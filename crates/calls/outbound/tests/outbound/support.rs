@@ -19,10 +19,10 @@ use tandem_model::{
 };
 use tandem_outbound::Outbound;
 use tandem_outbound::{
-    Begun, CallFailed, CallPlaced, Dial, GatewayBusy, MoveError, MoveRequest, NotTaken, Originate,
-    OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses, PlacedCall,
-    PlacementMetrics, ScriptOutcome, ScriptRefusal, ScriptRequest, TransferError, TransferRequest,
-    Transferred,
+    Begun, CallFailed, CallPlaced, Dial, GatewayBusy, Inheritance, MoveError, MoveRequest,
+    NotTaken, Originate, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
+    PlacedCall, PlacementMetrics, ScriptOutcome, ScriptRefusal, ScriptRequest, TransferError,
+    TransferRequest, Transferred,
 };
 use tandem_tasks::TaskGroup;
 use tandem_test_kit::{TIMEOUT, wait_until_async};
@@ -385,7 +385,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         ends_with_asker: true,
         may_be_repeat: false,
         is_emergency: false,
-        passes_early_media: false,
+        inheritance: Inheritance::default(),
         correlation_id: None,
         other_parties: PartyNumbers::default(),
         role: None,

@@ -48,6 +48,14 @@ pub struct RuleOptions {
     #[arg(long, value_name = "TYPES")]
     #[serde(skip)]
     info_types: Option<String>,
+    /// Pass these SIP headers of the caller on to callees, such as "User-to-User,X-*"; "" passes none
+    #[arg(long, value_name = "NAMES")]
+    #[serde(skip)]
+    pass_headers: Option<String>,
+    /// Send this SIP header to callees; repeat for several. An empty value removes it
+    #[arg(long = "add-header", value_name = "NAME=VALUE", value_parser = pair)]
+    #[serde(skip)]
+    added_headers: Vec<(String, String)>,
     /// Keep every part of a call in these regions, separated by commas; "" allows all
     #[arg(long, value_name = "REGIONS")]
     #[serde(serialize_with = "list")]
@@ -67,6 +75,13 @@ impl RuleOptions {
         let mut changes = self.destination.attribute_changes(&former)?;
         if let Some(types) = self.info_types.as_deref() {
             changes.insert(attribute::INFO_TYPES.into(), types.into());
+        }
+        if let Some(names) = self.pass_headers.as_deref() {
+            changes.insert(attribute::HEADERS_PASS.into(), names.into());
+        }
+        for (name, value) in &self.added_headers {
+            let name = [attribute::HEADERS_ADD, name].concat();
+            changes.insert(name.into(), value.as_str().into());
         }
         for (name, value) in &self.attributes {
             changes.insert(name.as_str().into(), value.as_str().into());

@@ -238,6 +238,9 @@ pub struct InboundOptions {
     /// Name in the carrier's TLS certificate, for connections that Tandem opens; "" removes it
     #[arg(long, value_name = "HOST")]
     tls_name: Option<String>,
+    /// Whether callers hear the announcements of the number that they are forwarded to; true by default
+    #[arg(long, value_name = "BOOL")]
+    early_media: Option<bool>,
 }
 
 impl FieldOptions for InboundOptions {

@@ -475,6 +475,7 @@ fn number_blocks_and_country_are_stored() {
         digests: Some(tandem_model::DigestOffer::Sha256First),
         tls_name: "sip.example.com".into(),
         info_types: tandem_model::InfoTypes::try_new("none").ok(),
+        early_media: Some(false),
         ..TrunkOptions::default()
     }));
     let stored = envelope(vec![Event::InboundTrunkCreated(Arc::new(trunk))]);

@@ -32,6 +32,8 @@ enum Kind {
 pub(super) struct Receiving {
     /// Nobody hears the peer.
     is_muted: bool,
+    /// The peer hears early media, but is not heard itself before the answer.
+    awaits_answer: bool,
     /// The audio that arrives now has waited during a pause of this node, and is dropped.
     has_backlog: bool,
     /// See [`LegConfig::detects_dtmf`](crate::LegConfig::detects_dtmf).
@@ -44,6 +46,7 @@ impl Receiving {
     pub(super) fn new(detects_dtmf: Option<bool>) -> Self {
         Self {
             is_muted: false,
+            awaits_answer: false,
             has_backlog: false,
             detects_dtmf,
             other_payload_type: None,
@@ -56,6 +59,10 @@ impl Receiving {
 
     pub(super) fn set_muted(&mut self, is_muted: bool) {
         self.is_muted = is_muted;
+    }
+
+    pub(super) fn set_awaits_answer(&mut self, awaits_answer: bool) {
+        self.awaits_answer = awaits_answer;
     }
 
     pub(super) fn has_backlog(&self) -> bool {
@@ -243,7 +250,11 @@ impl Leg {
             return Received::NotReceiving;
         }
         let header = packet.header;
-        if !self.is_open || self.receiving.is_muted || !self.stream.direction.receives() {
+        if !self.is_open
+            || self.receiving.awaits_answer
+            || self.receiving.is_muted
+            || !self.stream.direction.receives()
+        {
             return Received::NotReceiving;
         }
         // After a pause of this node the packet has been counted, but playing it would only add delay.

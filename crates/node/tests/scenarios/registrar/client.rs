@@ -35,6 +35,11 @@ impl Client {
         }
     }
 
+    /// The socket at which the registered phone is called.
+    pub(crate) fn into_socket(self) -> SipSocket {
+        self.socket
+    }
+
     pub(super) fn request(&mut self, method: &str, lines: &str) -> String {
         self.cseq += 1;
         let Self { user, to, cseq, .. } = &*self;

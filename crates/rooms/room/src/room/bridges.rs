@@ -10,7 +10,7 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_model::attribute;
+use tandem_model::{Q850Cause, attribute};
 
 use super::Room;
 use crate::participant::Participant;
@@ -108,6 +108,24 @@ impl Room {
     pub(super) fn unpair(&mut self, index: usize) {
         for other in self.other_parties(index) {
             self.set_bridged_call(other, "");
+        }
+    }
+
+    /// Tells the calls that are left alone in a bridge with which cause the peer of the call at `index` has hung up.
+    pub(super) fn pass_on_cause(&mut self, index: usize, bridge: &str) {
+        let cause = self.participants[index]
+            .attribute(attribute::Q850_CAUSE)
+            .and_then(|text| Q850Cause::new(text.parse().ok()?));
+        let Some(cause) = cause.filter(|_| !self.has_two_parties(bridge)) else {
+            return;
+        };
+        let staying: Vec<_> = self
+            .members_of(bridge)
+            .map(|one| one.sid().clone())
+            .collect();
+        for sid in staying {
+            self.outputs
+                .notify(sid, Notification::OtherPartyCause(cause));
         }
     }
 

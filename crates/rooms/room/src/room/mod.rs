@@ -330,6 +330,9 @@ impl Room {
         } else if changes.contains(&(attribute::BRIDGED_CALL_ID, "")) {
             self.unpair(index);
         }
+        if let Some(bridge) = &left {
+            self.pass_on_cause(index, bridge);
+        }
         self.end_bridge_if_alone(left.or(joined).as_deref());
         Ok(())
     }

@@ -73,3 +73,17 @@ fn callee_that_answers_after_its_caller_has_left_is_removed() {
         assert_eq!(is_removed, has_left);
     }
 }
+
+#[test]
+fn cause_reaches_the_other_party_before_its_removal() {
+    let mut room = two_phones();
+    set(&mut room, 1, attribute::BRIDGE_ID, "b");
+    set(&mut room, 2, attribute::BRIDGE_ID, "b");
+    set(&mut room, 2, attribute::Q850_CAUSE, "31");
+    room.notifications();
+    set(&mut room, 2, attribute::BRIDGE_ID, "");
+    let cause = tandem_model::Q850Cause::new(31).expect("in range");
+    let told = room.notifications();
+    assert_eq!(told[0], (sid(1), Notification::OtherPartyCause(cause)));
+    assert!(matches!(told[1].1, Notification::Removed { .. }));
+}

@@ -7,8 +7,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_model::{
-    AgentDispatch, Attributes, CallId, DispatchId, JobId, OtherParty, ParticipantSid, ReasonCode,
-    Region, Residency, RoomConfig, RoomName, RoomSid, Sealed, Timestamp, TrackId, WorkerId,
+    AgentDispatch, Attributes, CallId, DispatchId, JobId, OtherParty, ParticipantSid, Q850Cause,
+    ReasonCode, Region, Residency, RoomConfig, RoomName, RoomSid, Sealed, Timestamp, TrackId,
+    WorkerId,
 };
 use tandem_room::{
     Assignment, ClientFeatures, Dispatch, HaltedRecordings, JobKind, JobProgress, JobRecord,
@@ -189,6 +190,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
         Notice::Heard(_) => Some(RoomEvent::Heard),
         Notice::Unattended(_) => Some(RoomEvent::Unattended),
         Notice::BridgeEnded(_) => Some(RoomEvent::BridgeEnded),
+        Notice::OtherPartyCause(cause) => Q850Cause::new(cause).map(RoomEvent::OtherPartyCause),
         Notice::OtherParty(state) => Some(RoomEvent::OtherParty(other_party(state))),
         Notice::Recorded(_) => Some(RoomEvent::Recorded),
         Notice::Fault(code) => ReasonCode::of_code(&code).map(RoomEvent::Fault),

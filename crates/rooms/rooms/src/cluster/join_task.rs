@@ -755,6 +755,7 @@ impl JoinTask {
                 Notice::Heard(_)
                 | Notice::Unattended(_)
                 | Notice::BridgeEnded(_)
+                | Notice::OtherPartyCause(_)
                 | Notice::OtherParty(_)
                 | Notice::Fault(_)
                 | Notice::Recorded(_)

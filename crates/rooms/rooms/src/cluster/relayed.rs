@@ -13,7 +13,9 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
-use tandem_model::{OtherParty, ReasonCode, RoomName, SpeechEvent, Timestamp, attribute};
+use tandem_model::{
+    OtherParty, Q850Cause, ReasonCode, RoomName, SpeechEvent, Timestamp, attribute,
+};
 use tandem_rtp_io::{LegId, MediaEvent, MediaEvents, NoSession, RelayKeys, RelaySession};
 use tandem_tasks::lock;
 use tandem_wire::internal as wire;
@@ -394,6 +396,7 @@ impl RelayedParticipant {
             ParticipantEvent::Speech(event) => Notice::Speech(speech::to_wire(event)),
             ParticipantEvent::Agent(name) => Notice::Agent(name),
             ParticipantEvent::BridgeEnded => Notice::BridgeEnded(wire::Done {}),
+            ParticipantEvent::OtherPartyCause(cause) => Notice::OtherPartyCause(cause.into()),
             ParticipantEvent::OtherParty(state) => {
                 Notice::OtherParty(to_wire::other_party(state).into())
             }
@@ -468,6 +471,7 @@ enum ParticipantEvent {
     Heard,
     Unattended,
     BridgeEnded,
+    OtherPartyCause(Q850Cause),
     OtherParty(OtherParty),
     Recorded,
     Agent(String),
@@ -497,6 +501,9 @@ impl ParticipantSink for EventForwarder {
             RoomEvent::Heard => self.forward(ParticipantEvent::Heard),
             RoomEvent::Unattended => self.forward(ParticipantEvent::Unattended),
             RoomEvent::BridgeEnded => self.forward(ParticipantEvent::BridgeEnded),
+            RoomEvent::OtherPartyCause(cause) => {
+                self.forward(ParticipantEvent::OtherPartyCause(cause))
+            }
             RoomEvent::OtherParty(state) => self.forward(ParticipantEvent::OtherParty(state)),
             RoomEvent::Recorded => self.forward(ParticipantEvent::Recorded),
             RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}

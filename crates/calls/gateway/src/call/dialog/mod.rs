@@ -112,11 +112,16 @@ impl LiveCall {
         self.parts
             .details
             .note_bye_fields(&fields, &mut self.participant, cx.services);
+        self.parts.cause.handle_request(bye.message);
         self.feed(Input::Bye, cx);
     }
 
     pub(crate) fn handle_cancel(&mut self, cancel: &Message, cx: &mut CallContext<'_>) {
         remember_peer_reason(&self.id, cancel, cx.services);
+        // A CANCEL that has crossed the 200 ends nothing.
+        if !self.is_answered() {
+            self.parts.cause.handle_request(cancel);
+        }
         self.feed(Input::Cancelled, cx);
     }
 
@@ -137,7 +142,7 @@ impl LiveCall {
 
     /// Sends BYE, if the call has a dialog. The BYE outlives the call, so that a challenge to it is still answered.
     pub(super) fn send_bye(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
-        let fields = self.closing_fields(cx.services);
+        let fields = self.closing_fields(cx.services, cx.now);
         let bye = DialogRequest {
             method: Method::Bye,
             headers: headers::with_reason(fields, headers::reason(200, reason)),

@@ -11,15 +11,17 @@ use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
 use tandem_dispatch::{BuiltInRule, PinInput, Verdict};
 use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode, attribute};
+use tandem_rtp_io::Media;
 use tandem_sip_proto::{Dialog, Flow, Reply, Transport};
 use tandem_telemetry::spans;
 
+use self::provisional::EarlyAnswer;
 use self::routing::CallRouting;
 use super::media::{CallMedia, trace};
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::spans::note_decision;
-use super::{CallContext, Inbound, LiveCall, Side};
+use super::{CallContext, Inbound, LiveCall, Side, ringing, second_leg};
 use crate::record;
 use crate::saved_call::SavedCall;
 use crate::sip::headers;
@@ -97,21 +99,47 @@ impl LiveCall {
         self.drive(cx);
     }
 
-    /// Lets the phone of an account hear its room before the answer. A phone whose INVITE had no offer rings on.
+    /// Lets the peer hear the early media of its callee. A caller whose INVITE had no offer rings on.
     pub(super) fn pass_early_media(&mut self, cx: &mut CallContext<'_>) {
-        if self.is_answered() || self.info.account.is_none() {
+        if !second_leg::hears_early_media(self.profile()) {
             return;
         }
+        ringing::stop_ringback(self.profile(), &self.media, cx);
+        if self.is_answered() {
+            return;
+        }
+        let is_admitted = self.profile().is_admitted();
         let (Side::Inbound(inbound), Some(description)) = (&mut self.side, self.media.answer())
         else {
             return;
         };
-        tracing::debug!(call = %self.id, "a phone gets the early media of its callee");
+        tracing::debug!(call = %self.id, "a caller gets the early media of its callee");
         let flow = self.peer.flow();
-        inbound.answer_early(description, flow, cx.endpoint, cx.now);
-        // The phone has answered a challenge from this address, which proves as much as an ACK.
-        self.media.confirm(true, flow, cx.services);
-        self.media.start_early(cx.services);
+        let is_phone = self.info.account.is_some();
+        let mut fields = self.info.remote_headers.fields();
+        let is_gated = fields.any(|(name, _)| name.eq_ignore_ascii_case(b"P-Early-Media"));
+        let early = EarlyAnswer::new(description, is_gated && !is_phone);
+        inbound.answer_early(early, flow, cx.endpoint, cx.now);
+        // A password, a listed address or a connection stands in for the ACK.
+        self.media.confirm(is_admitted, flow, cx.services);
+        if is_phone {
+            self.media.start_early(cx.services);
+        } else {
+            // Nobody pays for a call before its answer, so the two parties must not be able to talk.
+            self.media.with_leg(cx.services, Media::start_sending_early);
+        }
+    }
+
+    /// Whether a caller that the room would answer must first acknowledge its 183. While the callees of its rule ring, the
+    /// room answers nothing.
+    pub(super) fn defers_answer(&mut self, cx: &CallContext<'_>) -> bool {
+        !cx.ringing.rings_for_rule(self.slot)
+            && self.side.inbound().is_some_and(Inbound::defer_answer)
+    }
+
+    /// Whether the peer has got a 183 with our SDP, and no final response yet.
+    pub(super) fn has_early_answer(&self) -> bool {
+        matches!(&self.side, Side::Inbound(inbound) if inbound.early.is_some())
     }
 
     pub(super) fn answer(&mut self, cx: &mut CallContext<'_>) {
@@ -154,7 +182,7 @@ impl LiveCall {
         let Some(invite) = self.side.received_invite() else {
             return;
         };
-        let fields = self.closing_fields(cx.services);
+        let fields = self.closing_fields(cx.services, cx.now);
         let fields = headers::with_reason(fields, headers::reason(status, reason));
         let tag = self.side.local_tag();
         let reply = with_fields(Reply::new(status).to_tag(&tag), &fields);

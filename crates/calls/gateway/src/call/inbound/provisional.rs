@@ -8,14 +8,27 @@ use tandem_sip_proto::{ALLOW, Endpoint, Flow, Message, Reliable, ReliableDue, Re
 use crate::call::Inbound;
 use crate::sip::headers;
 
-/// The 183 with which a phone hears the early media of its callee (RFC 3960 §3). No 180 follows it, because the phone would
+/// The 183 with which a caller hears the early media of its callee (RFC 3960 §3). No 180 follows it, because the caller would
 /// return to its own ringback.
 pub(in crate::call) struct EarlyAnswer {
     /// The SDP answer, which the 200 repeats.
     description: String,
+    /// The network of the caller lets only early media through that `P-Early-Media` announces (RFC 5009).
+    is_gated: bool,
     is_sent: bool,
     /// The callee has answered, and the 200 waits for the PRACK.
     has_deferred_answer: bool,
+}
+
+impl EarlyAnswer {
+    pub(super) fn new(description: String, is_gated: bool) -> Self {
+        Self {
+            description,
+            is_gated,
+            is_sent: false,
+            has_deferred_answer: false,
+        }
+    }
 }
 
 impl Inbound {
@@ -41,17 +54,13 @@ impl Inbound {
     /// Sends 183 with this SDP answer from now on. Does nothing the second time.
     pub(super) fn answer_early(
         &mut self,
-        description: String,
+        early: EarlyAnswer,
         flow: Flow,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
         if self.early.is_none() {
-            self.early = Some(Box::new(EarlyAnswer {
-                description,
-                is_sent: false,
-                has_deferred_answer: false,
-            }));
+            self.early = Some(Box::new(early));
             self.ring(flow, endpoint, now);
         }
     }
@@ -152,6 +161,13 @@ impl Inbound {
             None => Reply::new(180),
         };
         let mut reply = reply.to_tag(&tag).header("Contact", &contact);
+        if self
+            .early
+            .as_ref()
+            .is_some_and(|early| early.is_sent && early.is_gated)
+        {
+            reply = reply.header("P-Early-Media", "sendonly");
+        }
         // UPDATE may follow a reliable response only (RFC 3311 §5.1).
         if let Some(number) = &number {
             let reliable = reply.header("Allow", ALLOW).header("Require", "100rel");

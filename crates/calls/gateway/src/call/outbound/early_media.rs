@@ -1,6 +1,6 @@
 //! Lets the caller hear the early media of a callee that rings in its room, or ringback in its place.
 //!
-//! This is for the phone of an account that calls over a trunk. The callee's participant is in the room while it rings,
+//! This is for a caller that waits for one callee behind a trunk. The callee's participant is in the room while it rings,
 //! and joins the caller's bridge only with its answer. A *bridge* is a set of calls in one room that end together: when
 //! all but one have left it, the room hangs up the last.
 
@@ -18,10 +18,14 @@ pub(in crate::call) fn begin(call: &mut SipSession<'_>, services: &Services) {
     if let Some(bridge) = future_bridge(call.side, call.info) {
         call.participant
             .set_attributes(&[(attribute::EARLY_MEDIA_FOR, bridge)], services);
+        // Many callees put SDP into their 180, and send no audio (RFC 3960 §3.2).
+        if matches!(call.side, Side::Outbound(outbound) if outbound.has_rung) {
+            handle_ringing(call.side, call.media, services);
+        }
     }
 }
 
-/// Handles a 180 without SDP. A phone that has had our 183 no longer plays its own ringback.
+/// Handles a 180 without SDP. A caller that has had our 183 no longer plays its own ringback.
 pub(super) fn handle_ringing(side: &Side, media: &CallMedia, services: &Services) {
     if let Side::Outbound(outbound) = side
         && let Some(tone) = ringback(outbound)
@@ -37,8 +41,8 @@ pub(super) fn abandon(outbound: &Outbound, media: &mut CallMedia, flow: Flow, se
 
 fn ringback(outbound: &Outbound) -> Option<Dialtone> {
     let request = &outbound.request;
-    let for_phone = request.rings_in_room().then_some(Dialtone::Etsi);
-    request.participant.dialtone.or(for_phone)
+    let for_caller = request.rings_in_room().then_some(Dialtone::Etsi);
+    request.participant.dialtone.or(for_caller)
 }
 
 /// Handles the first packets from a source of a peer that has not answered.

@@ -48,7 +48,7 @@ pub(crate) struct Outbound {
     has_rung: bool,
     /// The call whose peer has requested this one by REFER, until the answer.
     referrer: Option<Slot>,
-    /// For the target of a transfer: its request to enter the room, until the room has answered.
+    /// For the target of a transfer, or a callee that rings in the room: its request to enter the room, until the room has answered.
     pub(super) pending_join: Option<Box<Join>>,
     /// Addresses of the trunk. Empty once another peer has replaced the callee.
     addresses: Vec<IpAddr>,

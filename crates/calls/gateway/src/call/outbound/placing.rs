@@ -115,6 +115,10 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
     let mut entry = record::outbound(&order.request, invite, flow);
     steps::add_attempts(&mut entry, order.unresolved);
     cx.services.plane.calls().begin(entry);
+    if toll::drops_inherited(&order.request, &cx.services.plane) {
+        cx.services
+            .notice(&order.request.call, ReasonCode::HeadersDropped);
+    }
     let attempt = order.request.dial.route.as_deref().map(|route| {
         let search = TrunkSearch::new(cx.services, order.resolver.clone());
         TrunkAttempt::new(search, route, cx.now)
@@ -266,11 +270,8 @@ pub(super) fn invite(
     let host = cx.config.host_name(trunk.options.as_deref(), flow);
     let tag = cx.services.tags().of(request.call.as_str());
     let own_host = host.or_ip(flow.advertised.ip());
-    let parties = invitation::parties(
-        request,
-        &cx.services.plane.catalog_of(request.call.project()),
-        &own_host,
-    );
+    let catalog = cx.services.plane.catalog_of(request.call.project());
+    let parties = invitation::parties(request, &catalog, &own_host);
     let mut invitation =
         invitation::invitation(request, host, parties, call_id, tag, offers.first, session);
     if is_at_trunk(request) {
@@ -282,6 +283,10 @@ pub(super) fn invite(
     if let Some(referral) = referral {
         referral.complete(&mut invitation, &request.dial.own);
     }
+    // Last, because the trunk, the request and a Refer-To all know better.
+    invitation::add_inherited(&mut invitation, request, |name| {
+        toll::takes_header(request, &catalog, name)
+    });
     let login = outbound_login(request, cx.services.plane.vault());
     let policy = UacPolicy {
         login: login.map_err(|text| NotTaken::new(ReasonCode::TrunkAuthFailed, text))?,
@@ -315,10 +320,11 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         sends_dtmf: !request.dial.dtmf.is_empty(),
     };
     let info = CallInfo::of_outbound(request, &cx.services.plane);
-    let role = request
-        .rings_in_room()
-        .then_some(BranchRole::Lead)
-        .or(request.role);
+    // A call without a role is in the room anyway, and no ring would settle it.
+    let role = match request.role {
+        Some(_) if request.rings_in_room() => Some(BranchRole::Lead),
+        role => role,
+    };
     let state_machine = OutboundCall::new(config, cx.now).with_role(role, cx.now);
     instruments::call_began();
     tracing::debug!(
@@ -391,7 +397,6 @@ impl Outbound {
     /// Sends CANCEL with these custom header fields. Returns `false` if no INVITE is pending.
     pub(in crate::call) fn cancel(
         &mut self,
-        reason: ReasonCode,
         fields: &[(String, String)],
         services: &Services,
         endpoint: &mut Endpoint,
@@ -400,10 +405,6 @@ impl Outbound {
         let Some(uac) = self.invite() else {
             return false;
         };
-        // With this `Reason`, the phone does not list a missed call (RFC 3326 §3.1).
-        if reason == ReasonCode::AnsweredElsewhere {
-            uac.mark_completed_elsewhere(endpoint);
-        }
         for (name, value) in fields {
             uac.add_cancel_field(name, value, endpoint);
         }

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use tandem_call::TransferredParty;
-use tandem_model::{CallId, attribute};
+use tandem_model::{CallId, Q850Cause, attribute};
 use tandem_outbound::OutboundRequest;
 
 use crate::call::room::RoomParticipant;
@@ -57,7 +57,10 @@ pub(crate) fn call_back(
 
 /// The attributes of a callee in this bridge. They name its caller from the beginning, because the caller may be lost
 /// before the two meet.
-pub(super) fn attributes_of_callee(bridge: &str, caller: &CallId) -> [(Box<str>, Box<str>); 2] {
+pub(in crate::call) fn attributes_of_callee(
+    bridge: &str,
+    caller: &CallId,
+) -> [(Box<str>, Box<str>); 2] {
     [
         (attribute::BRIDGE_ID.into(), bridge.into()),
         (attribute::BRIDGED_CALL_ID.into(), caller.as_str().into()),
@@ -75,14 +78,22 @@ pub(crate) fn join(
     info.bridge = Some(bridge.into());
 }
 
-/// Takes an ended call out of its bridge. `is_referring` if a REFER of its peer has no outcome yet.
-pub(super) fn leave(call: &mut SipSession<'_>, is_referring: bool, services: &Services) {
+/// Takes an ended call out of its bridge. `is_referring` if a REFER of its peer has no outcome yet. The room passes
+/// the `cause` of its peer on to the other party.
+pub(super) fn leave(
+    call: &mut SipSession<'_>,
+    is_referring: bool,
+    cause: Option<Q850Cause>,
+    services: &Services,
+) {
     // In a blind transfer, phones hang up before the target is in the room. The target takes their place.
     if is_referring {
         call.participant.part(call.info, services);
     } else if call.info.bridge.is_some() {
-        call.participant
-            .set_attributes(&[(attribute::BRIDGE_ID, "")], services);
+        // An empty value sets no attribute.
+        let cause = cause.map(|cause| cause.to_string()).unwrap_or_default();
+        let changes = [(attribute::Q850_CAUSE, &*cause), (attribute::BRIDGE_ID, "")];
+        call.participant.set_attributes(&changes, services);
     }
     call.info.bridge = None;
 }

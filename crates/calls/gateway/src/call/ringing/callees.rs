@@ -20,7 +20,8 @@ use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep,
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
-use crate::call::{Side, origin, second_leg};
+use crate::call::second_leg::{self, EarlyMedia};
+use crate::call::{Side, origin};
 
 /// The longest display name that is passed on, in characters. The INVITE should fit into one datagram.
 const MAX_NAME: usize = 64;
@@ -39,6 +40,8 @@ pub(super) struct Callees<'a> {
     pub(super) bridge: Option<Box<str>>,
     /// How long each callee rings; the gateway's ringing timeout by default.
     pub(super) timeout: Option<Duration>,
+    /// Not for the caller by default.
+    pub(super) early_media: EarlyMedia,
 }
 
 impl<'a> Callees<'a> {
@@ -56,6 +59,7 @@ impl<'a> Callees<'a> {
                 room: record.room.clone()?,
                 bridge: call.info.bridge.clone(),
                 timeout: None,
+                early_media: EarlyMedia::NotToCaller,
             })
         })?
     }
@@ -63,9 +67,10 @@ impl<'a> Callees<'a> {
 
 impl Callees<'_> {
     /// The callees of the call's rule. `None` if the dialled account or the caller's trunk no longer exists.
-    pub(super) fn of_rule(self) -> Option<RingSteps> {
+    pub(super) fn of_rule(mut self) -> Option<RingSteps> {
+        self.early_media = EarlyMedia::ToCaller;
         let called = &self.call.info.called;
-        let mut request = match self.call.built_in_rule() {
+        let request = match self.call.built_in_rule() {
             Some(BuiltInRule::Account) => {
                 let accounts = self.catalog.accounts();
                 let spelled = international(called, international_prefix(self.call.options()));
@@ -81,7 +86,6 @@ impl Callees<'_> {
                 return self.call.ring_policy().map(|policy| self.of_policy(policy));
             }
         };
-        request.passes_early_media = self.hears_early_media();
         // The caller may have dialled one phone by its GRUU.
         Some(vec![match self.call.info.instance.as_deref() {
             Some(instance) => RingStep::Instance(Box::new(request), instance.into()),
@@ -90,14 +94,14 @@ impl Callees<'_> {
     }
 
     fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
-        let mut fallback = match &policy.fallback {
+        let fallback = match &policy.fallback {
             Some(Fallback::Account(name)) => self.named(name),
             Some(Fallback::Number(number, trunk)) => self.fallback_number(number, trunk, policy),
             Some(Fallback::Dialled(trunk)) => self.dialled_number(trunk),
             Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
         };
-        if let Some(fallback) = &mut fallback {
-            fallback.passes_early_media = self.hears_early_media();
+        if policy.accounts.len() > 1 {
+            self.early_media = EarlyMedia::NotToCaller;
         }
         self.timeout = Some(policy.timeout.unwrap_or(RingPolicy::DEFAULT_TIMEOUT));
         // A member that calls its own group does not ring.
@@ -153,11 +157,6 @@ impl Callees<'_> {
             &mut request.dial,
         );
         Some(request)
-    }
-
-    /// Whether the caller is the phone of an account, and has nothing to hear but its own ringback.
-    fn hears_early_media(&self) -> bool {
-        self.call.info.account.is_some() && !self.call.is_answered
     }
 
     /// The call to the number or user that the peer's phone has dialled.
@@ -267,7 +266,14 @@ impl Callees<'_> {
             dtmf: "".into(),
             phones: None,
         };
-        let mut request = second_leg::request(self.call, dial, self.room.clone(), false, self.node);
+        let mut request = second_leg::request(
+            self.call,
+            dial,
+            self.room.clone(),
+            false,
+            self.early_media,
+            self.node,
+        );
         request.limits.ringing_timeout = self.timeout;
         request.limits.max_forwards = self.call.info.hops_left;
         request.ends_with_asker = true;

@@ -83,8 +83,9 @@ pub(in crate::call) fn begin(
         script::dial::handle_failure(&mut call.script, &call.id, ReasonCode::LoopDetected, cx.now);
         return None;
     }
-    // Before the answer, the caller's own network plays the ringback.
-    set_ringback(&call.media, call.is_answered(), cx.services);
+    // Before the answer, the caller's own network plays the ringback, unless an earlier callee has sent early media.
+    let needs_ringback = call.is_answered() || call.has_early_answer();
+    set_ringback(&call.media, needs_ringback, cx.services);
     Some(Input::SuspendWait(true))
 }
 
@@ -190,7 +191,7 @@ pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> I
     cx.ringing.rings.handle_dial_end(call.slot);
     super::carry_out(None, cx);
     set_ringback(&call.media, false, cx.services);
-    bridge::leave(&mut call.sip(), false, cx.services);
+    bridge::leave(&mut call.sip(), false, None, cx.services);
     call.participant
         .set_attributes(&[(attribute::OUTLASTS_BRIDGE, "")], cx.services);
     Input::SuspendWait(false)

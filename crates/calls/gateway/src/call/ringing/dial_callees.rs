@@ -9,12 +9,16 @@ use tandem_twiml::{self as twiml, Address, Callee, is_same_server};
 use tandem_usage::CallOwner;
 
 use super::callees::Callees;
+use crate::call::second_leg::EarlyMedia;
 use crate::call::{Side, origin};
 
 impl Callees<'_> {
     /// The calls of a `<Dial>`. A callee is left out if its account is unknown, or if it has no trunk.
     pub(super) fn dialled(mut self, dial: &twiml::Dial, owner: &CallOwner) -> Vec<OutboundRequest> {
         self.timeout = Some(dial.timeout);
+        if dial.callees.len() == 1 && !dial.is_screened() {
+            self.early_media = EarlyMedia::ToCaller;
+        }
         let requests = dial.callees.iter().filter_map(|callee| {
             let mut request = self.addressed(&callee.address, dial.caller_id.as_ref())?;
             request.owner = CallOwner {

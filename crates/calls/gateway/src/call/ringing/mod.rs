@@ -82,6 +82,11 @@ impl Ringing {
         self.rings.involves(slot) || self.connecting.contains_key(slot)
     }
 
+    /// Whether the callees of a call's rule ring.
+    pub(super) fn rings_for_rule(&self, slot: Slot) -> bool {
+        matches!(self.rings.purpose(slot), Some(Purpose::Rule))
+    }
+
     /// The time at which [`refuse_loops`] is due.
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
         self.rings.poll_timeout()
@@ -241,6 +246,8 @@ pub(super) fn ring_fallback_number(
 ) {
     let id = call.id.as_str();
     bridge::join(id, &mut call.participant, &mut call.info, cx.services);
+    // The answer of a callee in the room ends the wait, and that would stop this ring before the callee has won it.
+    request.inheritance.passes_early_media = false;
     let attributes = bridge::attributes_of_callee(id, &call.id);
     request.participant.attributes.extend(attributes);
     request.participant.dialtone = None;
@@ -252,6 +259,15 @@ pub(super) fn ring_fallback_number(
 pub(super) fn stop_wait_fallback(caller: Slot, cx: &mut CallContext<'_>) {
     cx.ringing.rings.handle_wait_end(caller);
     carry_out(None, cx);
+}
+
+/// Stops the ringback that this gateway plays to a caller, because its callee sends early media.
+pub(super) fn stop_ringback(call: CallProfile<'_>, media: &CallMedia, cx: &CallContext<'_>) {
+    match cx.ringing.rings.purpose(call.slot) {
+        Some(Purpose::Rule) => set_rule_ringback(call, false, media, cx.services),
+        Some(Purpose::Dial) => dial::set_ringback(media, false, cx.services),
+        Some(Purpose::WaitFallback | Purpose::Transfer(_)) | None => {}
+    }
 }
 
 /// Starts or stops ringback for a caller that was answered for its PIN, and so gets no 180. A wait policy has its own
@@ -289,6 +305,7 @@ fn handle_outcome(
     let response = is_dial
         .then(|| script::dial::response_of(&result))
         .flatten();
+    let cause = result.as_ref().err().and_then(PlaceError::cause);
     let result = result.map_err(|error| error.failure());
     let policy = cx
         .calls
@@ -303,6 +320,13 @@ fn handle_outcome(
         cx.with_call(slot, |call, cx| {
             if let Some(response) = response {
                 script::dial::handle_response(&mut call.script, response);
+            }
+            // After any other verdict the call goes on, so the callee does not explain its end.
+            if matches!(
+                verdict,
+                Verdict::Unanswered { fallback: None, .. } | Verdict::Dialled(_)
+            ) {
+                call.parts.cause.inherit(cause.into(), cx.now);
             }
             follow(verdict, call, cx);
         });
@@ -336,7 +360,10 @@ fn settle_branch(
     cx: &mut CallContext<'_>,
 ) {
     match settlement {
-        Settlement::End(reason) => call.end(reason, cx),
+        Settlement::End(reason, cause) => {
+            call.parts.cause.inherit(cause, cx.now);
+            call.end(reason, cx);
+        }
         Settlement::Connect => {
             cx.ringing.connecting.insert(call.slot, requester);
             if call.participant.exists() {
@@ -408,6 +435,10 @@ fn begin_fallback(fallback: RuleFallback, call: &mut LiveCall, cx: &mut CallCont
 /// Stops the callees of an ended call, and lets the room end its other party.
 pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     cx.ringing.connecting.remove(call.slot);
+    let cause = call.parts.cause.of_peer();
+    if let Some(handle) = cx.ringing.handles.remove(call.slot) {
+        handle.stop(cause);
+    }
     cx.ringing.rings.handle_end(call.slot);
     carry_out(None, cx);
     let is_failed_target = (call.final_status != 200 || is_unusable_answer(reason))
@@ -420,7 +451,7 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
         let stranded = call.referral.take_stranded_party(cx.now);
         let stranded = stranded.filter(|_| is_hangup_of_peer(reason));
         let is_referring = call.referral.is_pending() || stranded.is_some();
-        bridge::leave(&mut call.sip(), is_referring, cx.services);
+        bridge::leave(&mut call.sip(), is_referring, cause.q850, cx.services);
         if let Some(bridge) = call.failover.take_bridge() {
             bridge::leave_from_outside(bridge, cx);
         }

@@ -14,7 +14,8 @@ use std::time::Duration;
 use tandem_call::ringing::{Move, Purpose};
 use tandem_call_log::{CallRecord, Direction, TransferStep};
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, BranchRole, CallId, Dialtone, IdSuffix, MediaConfig, RoomName,
+    ACCOUNTS_TRUNK, Account, BranchRole, CallId, Dialtone, IdSuffix, InheritedFields, MediaConfig,
+    ReasonCode, RoomName,
 };
 use tandem_outbound::{Branch, OutboundRequest, TransferError, TransferRequest, Transferred};
 use tandem_rtp_io::Toward;
@@ -27,7 +28,7 @@ use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::room::{RoomParticipant, move_room};
-use crate::call::{CallContext, LiveCall, authority};
+use crate::call::{CallContext, LiveCall, authority, second_leg};
 use crate::command::orders::TransferOrder;
 use crate::record::steps::transfer_status;
 use crate::sip::dialog_tags::named_call;
@@ -134,6 +135,7 @@ fn as_target(
     node: LocalNode<'_>,
 ) -> OutboundRequest {
     let mut request = in_place_of_referrer(request, callees);
+    add_referred_fields(&mut request, callees, refer);
     if let Some(written) = &refer.referred_by {
         let value = headers::text(&callees.referred_by(written));
         request.dial.set_header("Referred-By", &value);
@@ -150,6 +152,24 @@ fn as_target(
             .set_header("Replaces", &headers::text(&foreign.value()));
     }
     request
+}
+
+/// Adds the header fields of Refer-To. The target may be a phone, so the referrer sets only those that a rule could pass
+/// on, and the `Require` that belongs to a Replaces.
+fn add_referred_fields(request: &mut OutboundRequest, callees: &Callees<'_>, refer: &ReferRequest) {
+    let (allowed, dropped): (Vec<_>, Vec<_>) = refer.to.headers.iter().partition(|(name, _)| {
+        !request.is_emergency
+            && (InheritedFields::check_name(name).is_ok() || name.eq_ignore_ascii_case("Require"))
+    });
+    if !dropped.is_empty() {
+        let call = callees.call.id;
+        tracing::debug!(%call, count = dropped.len(), "header fields of a Refer-To are left out");
+        callees
+            .node
+            .services
+            .notice(call, ReasonCode::HeadersDropped);
+    }
+    second_leg::set_referred_fields(&mut request.dial, allowed.into_iter(), &callees.catalog);
 }
 
 /// The call with which this node takes the referrer's place in its consultation (RFC 5589 §7), also while that rings.

@@ -70,7 +70,10 @@ impl LiveCall {
             (Side::Inbound(inbound), Replaces::SameOrigin(_)) => {
                 inbound.pending_join = Some(Box::new(join.clone()));
             }
-            (Side::Outbound(outbound), _) if outbound.is_referred() && !is_resumed => {
+            (Side::Outbound(outbound), _)
+                if (outbound.is_referred() || outbound.request().rings_in_room())
+                    && !is_resumed =>
+            {
                 outbound.pending_join = Some(Box::new(join.clone()));
             }
             (Side::Inbound(_) | Side::Outbound(_), _) => {}
@@ -144,7 +147,8 @@ impl LiveCall {
 
     /// Handles the room's refusal. A caller whose identity is taken tries again with an identity made from the id of
     /// its call: otherwise a stranger could keep the owner of a number out. The target of a transfer also tries again,
-    /// because after an attended transfer the call that has replaced a phone still has that phone's identity.
+    /// because after an attended transfer the call that has replaced a phone still has that phone's identity. So
+    /// does a callee that rings in the room, where another caller may have been forwarded to the same number.
     pub(super) fn handle_refusal(
         &mut self,
         refusal: NotEntered,

@@ -14,9 +14,13 @@ use crate::forwarders::sink;
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
     call.participant.become_local();
     let input = match event {
+        RoomEvent::Heard if call.defers_answer(cx) => return,
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
         RoomEvent::BridgeEnded => return dial::handle_bridge_end(call, cx),
+        RoomEvent::OtherPartyCause(cause) => {
+            return call.parts.cause.inherit(Some(cause).into(), cx.now);
+        }
         RoomEvent::OtherParty(state) => return follow_other_party(call, state, cx),
         RoomEvent::Speech(event) => return call.handle_speech(event, cx),
         RoomEvent::Recorded => {

@@ -24,7 +24,8 @@ use crate::call::authority::{live_record, owns_both};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
-use crate::call::{CallContext, authority, ringing, second_leg};
+use crate::call::second_leg::{self, EarlyMedia};
+use crate::call::{CallContext, authority, ringing};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester, RoomBridge};
 use crate::config::RedirectPolicy;
@@ -125,7 +126,14 @@ fn request_over_trunk(
     let here = own_uri_if_replacing(call.flow, refer_request, own, node.services);
     let dial = dial(refer_request, trunk, here, &node.config.redirects, catalog)
         .ok_or(Refused::new(400, ReasonCode::BadRequest))?;
-    let mut request = second_leg::request(call, dial, room, call.hides_number(), node);
+    let mut request = second_leg::request(
+        call,
+        dial,
+        room,
+        call.hides_number(),
+        EarlyMedia::NotToCaller,
+        node,
+    );
     let bridge = call
         .info
         .bridge
@@ -159,12 +167,7 @@ fn as_branch(
 ) -> OutboundRequest {
     request.role = Some(BranchRole::Lead);
     let dial = &mut request.dial;
-    for (name, value) in &refer.to.headers {
-        // The trunk's own fields take precedence.
-        if !is_field_of_a_trunk(name, dial, catalog) {
-            dial.set_header(name, &headers::text(value));
-        }
-    }
+    second_leg::set_referred_fields(dial, refer.to.headers.iter(), catalog);
     let replaces = refer.to.replaces.as_ref().map(Replaces::value);
     let by = refer.referred_by.clone();
     for (name, value) in [("Replaces", replaces), ("Referred-By", by)] {
@@ -173,16 +176,6 @@ fn as_branch(
         }
     }
     request
-}
-
-/// Whether the call's trunk, or another one of its route set, sets this header field.
-fn is_field_of_a_trunk(name: &str, dial: &Dial, catalog: &ProjectCatalog) -> bool {
-    let untried = dial.route.iter().flat_map(|route| &route.untried);
-    let others = untried.filter_map(|id| Some(&catalog.outbound_trunk(id)?.spec));
-    let mut fields = others
-        .chain([&dial.trunk])
-        .flat_map(|trunk| trunk.headers.literal.keys());
-    fields.any(|own| own.eq_ignore_ascii_case(name))
 }
 
 /// The URI of this node, if a REFER is to replace a call of this node (RFC 5589 §7).

@@ -12,8 +12,9 @@ use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::outbound::placing;
 use crate::call::ringing::{self, bridge};
+use crate::call::second_leg::{self, EarlyMedia};
 use crate::call::table::CallTable;
-use crate::call::{CallContext, LiveCall, origin, second_leg};
+use crate::call::{CallContext, LiveCall, origin};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, Requester};
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
@@ -55,12 +56,19 @@ pub(super) fn order(
     trunk: &TrunkId,
     cx: &mut CallContext<'_>,
 ) -> bool {
-    let Some(request) = request(call.profile(), number, trunk, cx.node()) else {
+    let Some(mut request) = request(call.profile(), number, trunk, cx.node()) else {
         return false;
     };
     if cx.services.needs_placement(&request) {
         ringing::ring_fallback_number(call, request, cx);
         return true;
+    }
+    // The room finds the caller of early media by its bridge.
+    if request.rings_in_room() {
+        let id = call.id.as_str();
+        bridge::join(id, &mut call.participant, &mut call.info, cx.services);
+        let attributes = bridge::attributes_of_callee(id, &call.id);
+        request.participant.attributes.extend(attributes);
     }
     look_up(call.profile(), request, cx.node(), cx.fallback_calls)
 }
@@ -123,7 +131,14 @@ fn request(
         phones: None,
     };
     let record = node.services.plane.calls().get(call.id)?;
-    let mut request = second_leg::request(call, dial, record.room?, call.hides_number(), node);
+    let mut request = second_leg::request(
+        call,
+        dial,
+        record.room?,
+        call.hides_number(),
+        EarlyMedia::ToCaller,
+        node,
+    );
     request.owner = call.fallback_owner();
     request.owner.account = call.info.account_id().cloned();
     request.limits.max_forwards = call.info.hops_left;
@@ -187,7 +202,13 @@ pub(crate) fn end(ended: &LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>
         cx.with_call(other, |other, cx| other.end(ReasonCode::Cancelled, cx));
     } else if reason != ReasonCode::Transferred {
         // After a transfer, a third party has taken the place in the room.
-        cx.with_call(other, |other, cx| other.end(reason, cx));
+        cx.with_call(other, |other, cx| {
+            other
+                .parts
+                .cause
+                .inherit(ended.parts.cause.of_peer(), cx.now);
+            other.end(reason, cx);
+        });
     }
 }
 

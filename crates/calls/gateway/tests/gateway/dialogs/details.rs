@@ -14,8 +14,8 @@ use tandem_model::{
     RoomConfig, RoomName, RuleOptions,
 };
 use tandem_outbound::{
-    Dial, Originate as _, OutboundLimits, OutboundParticipant, OutboundRequest, OwnAddresses,
-    TransferRequest,
+    Dial, Inheritance, Originate as _, OutboundLimits, OutboundParticipant, OutboundRequest,
+    OwnAddresses, TransferRequest,
 };
 use tandem_rooms::{Join, ParticipantKind, ParticipantSink, Replaces, RoomEvent};
 use tandem_rtp_io::{LegConfig, LegId, Toward};
@@ -380,7 +380,7 @@ fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
         ends_with_asker: false,
         may_be_repeat: false,
         is_emergency: false,
-        passes_early_media: false,
+        inheritance: Inheritance::default(),
         correlation_id: None,
         other_parties: PartyNumbers::default(),
         revision: Revision(1),
