@@ -11,8 +11,9 @@ from xml.sax.saxutils import escape
 
 import echo_agents
 from agents.workers import AGENT_NAME
-from behind_kamailio import LONG_SILENCE_TIMEOUT, start_sbc
+from behind_kamailio import LONG_SILENCE_TIMEOUT, add_outbound_trunk, start_sbc
 from conversations import REGION, TWO_GATEWAYS, SbcWorld
+from kit.sip import FollowingPhone
 from kit.wait import DEADLINE_SECONDS, until
 from kit.webhooks import Webhooks
 from servers import PORTS
@@ -20,6 +21,7 @@ from servers import PORTS
 CASE = "00a1b2;encoding=hex"
 RESULT = "solved"
 QUEUE = "sip:+14155550122@centre.example.test"
+BOT_PASSWORD = "password of the bot"
 
 
 class Application(Webhooks):
@@ -118,4 +120,28 @@ def twiml_gives_caller_back():
         assert (form["ReferCallStatus"], form["SipCallId"]) == ("in-progress", caller.dialog.call_id), form
 
 
-TESTS = {test.__name__: test for test in [agent_gives_caller_back, twiml_gives_caller_back]}
+def registered_bot_gives_caller_back():
+    """The gateway follows the REFER of an account itself, so the contact centre gets a new call."""
+    with centre() as world:
+        account = {"user": "bot", "password": BOT_PASSWORD, "outbound_trunk_id": add_outbound_trunk(world, "udp")}
+        world.voter.insist("Admin/CreateSIPAccount", lambda: {"account": account})
+        world.add_inbound_trunk({"attributes": {"tandem.ring.accounts": "bot", "tandem.headers.pass": "User-to-User"}})
+        host = world.phone_hosts["us"]
+        with host.inside():
+            bot = world.start(FollowingPhone("bot", world.gateway.sip_address, host.ip))
+        bot.dialog_to("bot").authorized("REGISTER", {}, BOT_PASSWORD).ends_with(200)
+        with world.only_first_gateway():
+            caller = call_with_case(world)
+            world.legs.append(bot)
+
+        fail_over(world)
+        bot.dialog.send("REFER", {"Refer-To": f"<{target(bot.dialog.invite['User-to-User'])}>"}).ends_with(202)
+
+        assert bot.dialog.transfer_status() == 200
+        (queue,) = (leg for leg in list(world.phones.legs.values()) if leg is not caller)
+        assert (queue.dialog.invite["User-to-User"], queue.dialog.invite["X-Result"]) == (CASE, RESULT), queue.dialog.invite.text
+        world.legs[:] = [caller, queue]
+        world.await_audio()
+
+
+TESTS = {test.__name__: test for test in [agent_gives_caller_back, twiml_gives_caller_back, registered_bot_gives_caller_back]}
