@@ -12,6 +12,7 @@ use tempfile::TempDir;
 
 use crate::failover::expect_copies;
 use crate::registrar::client::Client;
+use crate::route_attempts::set_in_order;
 use crate::routing::server::Server;
 use crate::support::{Node, post_without_reading, read_response, twirp_write};
 
@@ -585,4 +586,47 @@ fn cancel_keeps_its_reason() {
         let cancel = callee.expect("CANCEL");
         assert_eq!(field(&cancel, "Reason"), REASON, "{}", way.name);
     }
+}
+
+#[test]
+fn pbx_gets_the_announcement_and_the_cause_of_the_second_carrier() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let [mut pbx, first, mut second] = [CALLER_HERTZ, CALLEE_HERTZ, CALLEE_HERTZ]
+        .map(|hertz| Peer::new(SipSocket::localhost(), node.sip, hertz));
+    let trunks = [&first, &second].map(|carrier| {
+        let trunk = json!({"address": carrier.sip.address().to_string(), "numbers": [CALLER]});
+        let trunk = node.sip_api("CreateSIPOutboundTrunk", &json!({ "trunk": trunk }));
+        trunk["sip_trunk_id"].as_str().expect("an id").to_owned()
+    });
+    let inbound = json!({"trunk": {"allowed_addresses": ["127.0.0.1"]}});
+    let inbound = node.sip_api("CreateSIPInboundTrunk", &inbound);
+    let set = set_in_order(node.http, &trunks, &json!("30s"));
+    let rule = json!({
+        "trunk_ids": [inbound["sip_trunk_id"]],
+        "rule": {"dispatch_rule_individual": {}},
+        "attributes": {"tandem.route.forward": "number:dialled", "tandem.route.trunk": set},
+    });
+    node.sip_api("CreateSIPDispatchRule", &json!({ "dispatch_rule": rule }));
+
+    pbx.invite("");
+    first.respond(&first.expect("INVITE"), "503 Service Unavailable", "");
+    let invite = second.expect("INVITE");
+    second.respond_with_sdp(&invite, "183 Session Progress");
+    let progress = pbx.expect_response(181);
+    assert_eq!(progress.status(), 183);
+    until("the PBX hears the announcement", || {
+        pbx.rtp.clear_heard();
+        for _ in 0..20 {
+            pbx.rtp.send_tone(media_address(&progress));
+            second.rtp.send_tone(media_address(&invite));
+            std::thread::sleep(Duration::from_millis(20));
+            pbx.rtp.listen();
+        }
+        (pbx.rtp.power(CALLEE_HERTZ) > 1e6).then_some(())
+    });
+
+    second.respond(&invite, "404 Not Found", "Reason: Q.850;cause=22\r\n");
+    let reasons = field(&pbx.expect_response(200), "Reason");
+    assert!(reasons.ends_with("| Q.850;cause=22"), "{reasons}");
 }
