@@ -194,7 +194,10 @@ impl Probes {
 
 impl<K: Key> Group<K> {
     fn admit(&mut self, slot: K, may_queue: bool, now: Instant) -> Admission {
-        if self.queue.is_empty() && self.ringing.len() < INITIAL_LIMIT + self.allowance {
+        // An echo must be counted, even if cancelled calls have left room for it.
+        let awaits_echo = may_queue && self.probes.size > 0;
+        let has_room = self.ringing.len() < INITIAL_LIMIT + self.allowance;
+        if self.queue.is_empty() && has_room && !awaits_echo {
             self.ringing.insert(slot);
             return Admission::Ring;
         }
@@ -400,6 +403,17 @@ mod tests {
         }
         assert!(bench.guard.groups.is_empty() && bench.guard.parties.is_empty());
         assert_eq!(bench.guard.poll_timeout(), None);
+    }
+
+    #[test]
+    fn loop_is_refused_although_its_first_calls_are_cancelled() {
+        let (mut bench, ringing) = Bench::at_limit();
+        let queued = bench.calls(1, Admission::Queue);
+        assert_eq!(bench.wait(QUIET_TIME).released, queued);
+        for slot in &ringing[..10] {
+            bench.guard.abandon(*slot);
+        }
+        assert!(bench.run_loop(1, Duration::ZERO) < usize::from(LOOP_ECHOES));
     }
 
     #[test]
