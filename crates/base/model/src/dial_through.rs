@@ -27,9 +27,16 @@ impl DispatchRuleSpec {
     }
 
     /// Whether the rule would be an open relay for a call from `source` that `trunk` has admitted. A write checks the
-    /// trunks of a rule too, but they may have changed since.
+    /// trunks of a rule too, but they may have changed since. The phone of an account may share the addresses of a trunk,
+    /// but must not dial through it: that would pass by the account's own limits.
     #[must_use]
-    pub fn is_open_relay_for(&self, trunk: Option<&InboundTrunk>, source: IpAddr) -> bool {
+    pub fn is_open_relay_for(
+        &self,
+        trunk: Option<&InboundTrunk>,
+        source: IpAddr,
+        is_account: bool,
+    ) -> bool {
+        let trunk = trunk.filter(|_| !is_account);
         self.forwards_to_dialled()
             && !trunk.is_some_and(|trunk| {
                 self.scope.trunk_ids.contains(&trunk.id) && trunk.spec.may_dial_through(source)
@@ -86,6 +93,9 @@ fn is_local(address: Ipv6Addr) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{
+        Attributes, MediaEncryption, RoomName, RoomOptions, RuleKind, RuleScope, Stamps, TrunkId,
+    };
 
     fn trunk(addresses: &str) -> InboundTrunkSpec {
         InboundTrunkSpec {
@@ -128,6 +138,44 @@ mod tests {
                 let source = source.parse().expect("an address");
                 assert!(!trunk.may_dial_through(source), "{addresses}");
             }
+        }
+    }
+
+    #[test]
+    fn account_cannot_dial_through_the_trunk_of_its_network() {
+        let pbx = InboundTrunk {
+            id: TrunkId::try_new("pbx").expect("an id"),
+            stamps: Stamps::default(),
+            spec: trunk("10.0.0.0/24"),
+        };
+        let attributes = [
+            ("tandem.route.forward", "number:dialled"),
+            ("tandem.route.trunk", "ST_out"),
+        ];
+        let attributes =
+            Attributes::from_iter(attributes.map(|(name, value)| (name.into(), value.into())));
+        let rule = DispatchRuleSpec {
+            name: "".into(),
+            metadata: "".into(),
+            kind: RuleKind::Direct {
+                room_name: RoomName::try_new("room").expect("a name"),
+            },
+            pin: None,
+            scope: RuleScope {
+                trunk_ids: vec![pbx.id.clone()],
+                ..RuleScope::default()
+            },
+            hide_phone_number: false,
+            attributes: attributes.into(),
+            room: RoomOptions::default(),
+            krisp_enabled: false,
+            media_encryption: MediaEncryption::Disable,
+            media: None,
+            options: None,
+        };
+        for is_account in [false, true] {
+            let is_open = rule.is_open_relay_for(Some(&pbx), [10, 0, 0, 7].into(), is_account);
+            assert_eq!(is_open, is_account);
         }
     }
 

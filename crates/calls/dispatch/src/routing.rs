@@ -102,7 +102,7 @@ impl Routing {
     pub fn decide(&self, attempt: &Attempt<'_>) -> Routed {
         let decision = self.matcher.evaluate(attempt).cloned();
         let is_open_relay = matches!(&decision.verdict, Verdict::Enter(rule)
-            if rule.spec.is_open_relay_for(decision.trunk.as_deref(), attempt.source));
+            if rule.spec.is_open_relay_for(decision.trunk.as_deref(), attempt.source, attempt.account.is_some()));
         let room = match &decision.verdict {
             Verdict::Enter(rule) if is_open_relay || refusal_status(rule).is_some() => None,
             Verdict::Enter(rule) => room_pattern(rule, attempt),

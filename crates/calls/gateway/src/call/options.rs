@@ -235,8 +235,15 @@ impl<'a> CallProfile<'a> {
 
     /// Whether the call's rule forwards to the dialled number, although its trunk has not identified the caller.
     pub(super) fn is_open_relay(&self) -> bool {
-        matches!(self.side, Side::Inbound(inbound)
-            if inbound.rule.spec.is_open_relay_for(inbound.trunk.as_deref(), self.flow.peer.ip()))
+        let Side::Inbound(inbound) = self.side else {
+            return false;
+        };
+        let trunk = inbound.trunk.as_deref();
+        let is_account = self.info.account.is_some();
+        inbound
+            .rule
+            .spec
+            .is_open_relay_for(trunk, self.flow.peer.ip(), is_account)
     }
 
     /// The content types of INFO with data: those of the call's rule or request, else those of its trunk.

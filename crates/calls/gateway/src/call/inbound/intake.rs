@@ -325,7 +325,12 @@ impl Intake<'_> {
             return self.refuse(Some(decision), &refused, cx);
         }
         let trunk = decision.trunk.as_deref();
-        if !asks_pin && rule.spec.is_open_relay_for(trunk, self.flow.peer.ip()) {
+        let is_account = self.info.account.is_some();
+        if !asks_pin
+            && rule
+                .spec
+                .is_open_relay_for(trunk, self.flow.peer.ip(), is_account)
+        {
             let refused = Refused::new(403, ReasonCode::OpenRelay);
             return self.refuse(Some(decision), &refused, cx);
         }
