@@ -87,8 +87,15 @@ pub(super) fn hears_early_media(call: CallProfile<'_>) -> bool {
         return call.wait_policy().is_none();
     }
     // No ACK has proved the caller's address yet. A stranger could forge it, and have the audio sent to a victim.
-    matches!(call.side, Side::Inbound(_))
-        && (call.is_admitted() || call.flow.transport.is_reliable())
+    let Side::Inbound(inbound) = call.side else {
+        return false;
+    };
+    let is_trunk_closed = inbound
+        .trunk
+        .as_ref()
+        .is_some_and(|trunk| trunk.spec.is_closed());
+    let is_known = call.info.account.is_some() || (is_trunk_closed && call.is_admitted());
+    is_known || call.flow.transport.is_reliable()
 }
 
 fn inheritance(

@@ -157,10 +157,15 @@ fn as_target(
 /// Adds the header fields of Refer-To. The target may be a phone, so the referrer sets only those that a rule could pass
 /// on, and the `Require` that belongs to a Replaces.
 fn add_referred_fields(request: &mut OutboundRequest, callees: &Callees<'_>, refer: &ReferRequest) {
-    let (allowed, dropped): (Vec<_>, Vec<_>) = refer.to.headers.iter().partition(|(name, _)| {
-        !request.is_emergency
-            && (InheritedFields::check_name(name).is_ok() || name.eq_ignore_ascii_case("Require"))
-    });
+    let mut len = 0;
+    let (allowed, dropped): (Vec<_>, Vec<_>) =
+        refer.to.headers.iter().partition(|(name, value)| {
+            len += name.len() + value.len();
+            !request.is_emergency
+                && len <= InheritedFields::MAX_LEN
+                && (InheritedFields::check_name(name).is_ok()
+                    || name.eq_ignore_ascii_case("Require"))
+        });
     if !dropped.is_empty() {
         let call = callees.call.id;
         tracing::debug!(%call, count = dropped.len(), "header fields of a Refer-To are left out");
