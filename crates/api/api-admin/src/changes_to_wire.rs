@@ -103,6 +103,8 @@ pub(crate) fn policy_test(test: &PolicyTest) -> wire::PolicyTest {
             },
             authenticated: test.is_authenticated,
             private: test.is_private,
+            at: test.at.map(timestamp),
+            keys: test.keys.to_string(),
         }),
         expect: Some(wire::PolicyExpectation {
             verdict: test.expect.verdict.to_string(),
@@ -110,6 +112,7 @@ pub(crate) fn policy_test(test: &PolicyTest) -> wire::PolicyTest {
             trunk: test.expect.trunk.to_string(),
             rule: test.expect.rule.to_string(),
             room: test.expect.room.to_string(),
+            target: test.expect.target.to_string(),
         }),
     }
 }

@@ -166,6 +166,8 @@ fn number_rule(rule: &DispatchRule, number: &str, catalog: &ProjectCatalog) -> w
             callback_url: rule.spec.callback_url().unwrap_or_default().to_owned(),
         }),
         condition: condition(&rule.spec),
+        links: Vec::new(),
+        has_more_links: false,
     }
 }
 

@@ -13,7 +13,7 @@ use tandem_call_log::{
 use tandem_dispatch::Outcome as Considered;
 use tandem_model::{
     AnsweredBy, ApplicationStep, Blame, CallId, Conversation, CountryCode, HttpMethod, ReasonCode,
-    RoomName, StepError, Utterance,
+    RoomName, RuleHop, StepError, Utterance,
 };
 use tandem_wire::admin as wire;
 
@@ -185,6 +185,7 @@ fn details(details: &CallDetails) -> wire::Call {
             .map(ToString::to_string)
             .unwrap_or_default(),
         transfers: details.transfers.iter().map(transfer).collect(),
+        way: details.way.iter().map(hop).collect(),
         attributes: details.attributes.iter().map(attribute).collect(),
         route_callback: details.route.as_deref().map(route_callback),
         sent_quality: details.sent_quality.map(sent_quality),
@@ -250,6 +251,24 @@ fn attempt(attempt: &DialAttempt) -> wire::DialAttempt {
             .unwrap_or_default(),
         target: attempt.target.to_string(),
         status: attempt.status.unwrap_or_default().into(),
+    }
+}
+
+/// A step of a call from a rule to a target.
+#[must_use]
+pub fn hop(hop: &RuleHop) -> wire::RuleHop {
+    wire::RuleHop {
+        time: Some(timestamp(hop.time)),
+        rule_id: hop.rule.to_string(),
+        rule_name: hop.rule_name.to_string(),
+        exit: hop.exit.to_string(),
+        target: hop.target.to_string(),
+        next_rule_id: hop
+            .next_rule
+            .as_ref()
+            .map(ToString::to_string)
+            .unwrap_or_default(),
+        cause: hop.exit.cause(),
     }
 }
 

@@ -45,17 +45,18 @@ impl<'a> CallScope<'a> {
         })
     }
 
-    /// `None` for an idle rule, and for a rule of outbound calls.
+    /// `None` for an idle rule, for one that is only a target, and for a rule of outbound calls.
     #[must_use]
     pub fn from_rule(spec: &'a DispatchRuleSpec) -> Option<Self> {
-        spec.options
+        let is_active = spec
+            .options
             .as_ref()
-            .is_none_or(|options| options.direction == RuleDirection::Inbound && !options.is_idle)
-            .then_some(Self {
-                trunks: &spec.scope.trunk_ids,
-                callers: &spec.scope.inbound_numbers,
-                called: &spec.scope.numbers,
-            })
+            .is_none_or(|options| options.direction == RuleDirection::Inbound && !options.is_idle);
+        (is_active && !spec.is_target_only()).then_some(Self {
+            trunks: &spec.scope.trunk_ids,
+            callers: &spec.scope.inbound_numbers,
+            called: &spec.scope.numbers,
+        })
     }
 
     /// All combinations of the scope.

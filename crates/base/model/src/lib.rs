@@ -29,6 +29,7 @@ mod number;
 mod number_block;
 mod number_diff;
 mod numbering;
+mod opening_hours;
 mod options;
 mod other_party;
 mod parties;
@@ -51,6 +52,7 @@ mod route_set;
 mod rule;
 mod rule_attributes;
 mod rule_destination;
+mod rule_exit;
 mod secret;
 mod signing_key;
 mod socket_url;
@@ -65,6 +67,7 @@ mod vault_key;
 mod webhook;
 mod weights;
 
+pub use self::opening_hours::{InvalidHours, OpeningHours};
 pub use account::{Account, AccountOptions, AccountSpec};
 pub use address::{AllowedAddress, InvalidAddress};
 pub use api_key::{ApiKey, ApiKeySpec, KeyLimits, KeyState};
@@ -107,10 +110,10 @@ pub use parties::{MIN_SEARCHED_LEN, PartyNumbers};
 pub use pattern::{CallerPattern, InvalidPattern, matches_pattern};
 pub use place::{CountryCode, InvalidPlace, Region};
 pub use policy::{
-    ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HeaderPolicy, HttpMethod,
-    InheritedFields, MachineDetection, MachinePolicy, NotInherited, RingPolicy, RingStrategy,
-    RoutingPolicy, StatusEvent, StreamFormat, StreamSides, StreamSpec, VoicePolicy, WaitPolicy,
-    WeightedAgent, attribute_errors,
+    ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HeaderPolicy, HoursPolicy,
+    HttpMethod, InheritedFields, MachineDetection, MachinePolicy, MenuPolicy, MenuPrompt,
+    NotInherited, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent, StreamFormat, StreamSides,
+    StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent, attribute_errors,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use profile::{
@@ -136,6 +139,7 @@ pub use rule::{
 };
 pub use rule_attributes::{RuleAttributes, SealedUrls};
 pub use rule_destination::{DestinationKind, RuleDestination};
+pub use rule_exit::{RuleExit, RuleHop};
 pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
 pub use signing_key::SigningKey;
 pub use socket_url::{InvalidSocketUrl, SocketUrl};

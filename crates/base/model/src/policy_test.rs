@@ -1,6 +1,6 @@
 use std::net::IpAddr;
 
-use crate::{PhoneNumber, PinInput};
+use crate::{PhoneNumber, PinInput, Timestamp};
 
 /// An inbound call, and the routing that it must get.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -19,6 +19,10 @@ pub struct PolicyTest {
     pub is_authenticated: bool,
     /// Whether the caller requests privacy (RFC 3323 §4.2).
     pub is_private: bool,
+    /// The time of the call, for opening hours. Without it, every rule is open.
+    pub at: Option<Timestamp>,
+    /// The keys that the caller presses, one for each menu.
+    pub keys: Box<str>,
     /// The routing that passes the test.
     pub expect: Expectation,
 }
@@ -36,6 +40,8 @@ pub struct Expectation {
     pub rule: Box<str>,
     /// The name of the room, in which `*` stands for any text.
     pub room: Box<str>,
+    /// The last target on the call's way, such as `rule:night`. A call that stays at its rule has that rule.
+    pub target: Box<str>,
 }
 
 impl Expectation {

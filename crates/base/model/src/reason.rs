@@ -373,6 +373,12 @@ reasons! {
     InfoRefused = "info-refused", Caller, "An INFO of the peer had data that was not passed to the room. The response says why: 415 for its type, 413 for its size, 400 if it is not text, 403 if it has a hidden number, and 500 if it came too fast or before the call was in its room.", "Read the response in the call's trace. To accept another type, add it to info_types of the trunk, or to tandem.info.types of the rule.";
     /// A rule that forwards to the dialled number has matched a caller that its trunk does not identify.
     OpenRelay = "open-relay", Caller, "The rule forwards to the dialled number, but the caller's trunk has identified it neither by a password nor by its address.", "If the caller is your PBX, give its inbound trunk a password, or list its own addresses in place of a network such as 0.0.0.0/0, and name that trunk in the rule.";
+    /// A target names no rule at which a call can continue.
+    UnknownTarget = "unknown-target", Application, "The call was sent on to a rule that does not exist, shares its name with another, or forwards to the dialled number.", "Write the name or the id of one of the project's rules after rule:. Only an inbound call can continue at a rule.";
+    /// The call has taken too many exits.
+    TooManyRules = "too-many-rules", Application, "The call has continued at more than 32 targets.", "Look for a loop among the rules in the call's record, such as two applications that send the call to each other.";
+    /// A menu has asked in vain.
+    NoMenuChoice = "no-menu-choice", Caller, "The caller has pressed no key of the menu, which has asked three times.", "Set tandem.menu.otherwise to keep such callers, and check that the peer sends telephone-event.";
 }
 
 impl ReasonCode {

@@ -3,8 +3,8 @@ use std::fmt;
 use std::ops::Deref;
 
 use crate::{
-    AgentPolicy, Attributes, HeaderPolicy, InvalidAttribute, RingPolicy, RoutingPolicy, Sealed,
-    StreamSpec, UrlAttribute, VoicePolicy, WaitPolicy,
+    AgentPolicy, Attributes, HeaderPolicy, HoursPolicy, InvalidAttribute, MenuPolicy, RingPolicy,
+    RoutingPolicy, Sealed, StreamSpec, UrlAttribute, VoicePolicy, WaitPolicy,
 };
 
 /// The attributes of a dispatch rule, with the policies that they set.
@@ -28,6 +28,8 @@ pub type SealedUrls = BTreeMap<UrlAttribute, Sealed>;
 struct Policies {
     agent: Option<Result<AgentPolicy, InvalidAttribute>>,
     headers: Option<Result<HeaderPolicy, InvalidAttribute>>,
+    hours: Option<Result<HoursPolicy, InvalidAttribute>>,
+    menu: Option<Result<MenuPolicy, InvalidAttribute>>,
     wait: Option<Result<WaitPolicy, InvalidAttribute>>,
     ring: Option<Result<RingPolicy, InvalidAttribute>>,
     routing: Option<Result<RoutingPolicy, InvalidAttribute>>,
@@ -41,6 +43,18 @@ impl RuleAttributes {
     #[must_use]
     pub fn header_policy(&self) -> Option<&HeaderPolicy> {
         self.policies.as_ref()?.headers.as_ref()?.as_ref().ok()
+    }
+
+    /// The policy of `tandem.hours.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn hours_policy(&self) -> Option<&HoursPolicy> {
+        self.policies.as_ref()?.hours.as_ref()?.as_ref().ok()
+    }
+
+    /// The policy of `tandem.menu.*`; `None` if there is none, or if it is malformed.
+    #[must_use]
+    pub fn menu_policy(&self) -> Option<&MenuPolicy> {
+        self.policies.as_ref()?.menu.as_ref()?.as_ref().ok()
     }
 
     /// The policy of `tandem.wait.*`; `None` if there is none, or if it is malformed.
@@ -83,6 +97,8 @@ impl RuleAttributes {
         };
         well_formed(policies.agent.as_ref())?;
         well_formed(policies.headers.as_ref())?;
+        well_formed(policies.hours.as_ref())?;
+        well_formed(policies.menu.as_ref())?;
         well_formed(policies.wait.as_ref())?;
         well_formed(policies.ring.as_ref())?;
         well_formed(policies.routing.as_ref())?;
@@ -136,6 +152,8 @@ impl From<Attributes> for RuleAttributes {
         let policies = Policies {
             agent: AgentPolicy::of(&attributes).transpose(),
             headers: HeaderPolicy::of(&attributes).transpose(),
+            hours: HoursPolicy::from_attributes(&attributes).transpose(),
+            menu: MenuPolicy::from_attributes(&attributes).transpose(),
             wait: WaitPolicy::of(&attributes).transpose(),
             ring: RingPolicy::of(&attributes).transpose().or_else(forwarding),
             routing,

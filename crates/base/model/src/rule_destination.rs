@@ -25,6 +25,10 @@ pub enum DestinationKind {
     Phone,
     /// The number to which calls are forwarded, or [`RoutingPolicy::DIALLED`].
     Number,
+    /// The prompt of a menu.
+    Menu,
+    /// The name or id of the rule to which calls are forwarded.
+    Rule,
     /// The name of a room, or a prefix with `*`.
     Room,
     /// A SIP status.
@@ -41,6 +45,8 @@ impl DestinationKind {
             Self::Twiml => "twiml",
             Self::Phone => "phone",
             Self::Number => "number",
+            Self::Menu => "menu",
+            Self::Rule => "rule",
             Self::Room => "room",
             Self::Rejection => "rejection",
         }
@@ -49,7 +55,7 @@ impl DestinationKind {
     /// Whether callers expect that no other caller hears them.
     #[must_use]
     pub fn is_private(self) -> bool {
-        !matches!(self, Self::Room | Self::Rejection)
+        !matches!(self, Self::Room | Self::Rule | Self::Rejection)
     }
 }
 
@@ -73,6 +79,7 @@ impl RuleDestination {
                 named(DestinationKind::Bot, attribute::STREAM_URL)
                     .filter(|_| !only_listens(attributes))
             })
+            .or_else(|| named(DestinationKind::Menu, attribute::MENU_PROMPT))
             .or_else(|| named(DestinationKind::Twiml, attribute::VOICE_URL))
             .or_else(|| named(DestinationKind::Twiml, attribute::VOICE_TWIML))
             .or_else(|| named(DestinationKind::Phone, attribute::RING_ACCOUNTS))
@@ -82,17 +89,22 @@ impl RuleDestination {
             .unwrap_or_else(|| Self::new(DestinationKind::Room, room_pattern(&rule.kind)))
     }
 
-    fn from_forwarding(rule: &DispatchRuleSpec) -> Option<Self> {
-        match rule.attributes.routing_policy()?.forward.as_ref()? {
-            Fallback::Account(user) => Some(Self::new(DestinationKind::Phone, &**user)),
-            Fallback::Number(number, _) => {
-                Some(Self::new(DestinationKind::Number, number.as_str()))
-            }
-            Fallback::Dialled(_) => {
-                Some(Self::new(DestinationKind::Number, RoutingPolicy::DIALLED))
-            }
-            Fallback::Agent(_) | Fallback::Room(_) => None,
+    /// The destination of the calls that a rule sends to this target.
+    #[must_use]
+    pub fn from_target(target: &Fallback) -> Self {
+        match target {
+            Fallback::Agent(name) => Self::new(DestinationKind::Agent, &**name),
+            Fallback::Account(user) => Self::new(DestinationKind::Phone, &**user),
+            Fallback::Number(number, _) => Self::new(DestinationKind::Number, number.as_str()),
+            Fallback::Dialled(_) => Self::new(DestinationKind::Number, RoutingPolicy::DIALLED),
+            Fallback::Room(name) => Self::new(DestinationKind::Room, name.as_str()),
+            Fallback::Rule(name) => Self::new(DestinationKind::Rule, &**name),
         }
+    }
+
+    fn from_forwarding(rule: &DispatchRuleSpec) -> Option<Self> {
+        let target = rule.attributes.routing_policy()?.forward.as_ref();
+        target.map(Self::from_target)
     }
 
     fn from_agents(rule: &DispatchRuleSpec) -> Option<Self> {
@@ -143,6 +155,8 @@ impl RuleDestination {
             DestinationKind::Twiml => Some((attribute::VOICE_URL, target)),
             DestinationKind::Phone => Some((attribute::RING_ACCOUNTS, target)),
             DestinationKind::Number => Some((attribute::ROUTE_FORWARD, format!("number:{target}"))),
+            DestinationKind::Menu => Some((attribute::MENU_PROMPT, target)),
+            DestinationKind::Rule => Some((attribute::ROUTE_FORWARD, format!("rule:{target}"))),
             DestinationKind::Rejection => Some((attribute::ROUTE_REFUSE, target)),
         }
     }
@@ -160,10 +174,13 @@ impl RuleDestination {
             attribute::VOICE_FALLBACK_URL
             | attribute::VOICE_FALLBACK_METHOD
             | attribute::VOICE_TRUNK => kind != DestinationKind::Twiml,
-            // A routing callback forwards its calls over this trunk too.
+            // A routing callback, a menu and a closed rule forward their calls over this trunk too.
             attribute::ROUTE_TRUNK => {
-                kind != DestinationKind::Number && value(former, attribute::ROUTE_URL).is_none()
+                !matches!(kind, DestinationKind::Number | DestinationKind::Menu)
+                    && value(former, attribute::ROUTE_URL).is_none()
+                    && value(former, attribute::HOURS_CLOSED).is_none()
             }
+            _ if name.starts_with(attribute::MENU_PREFIX) => kind != DestinationKind::Menu,
             // A rule has one stream, so a listener only has to make way for a bot.
             _ if name.starts_with(attribute::STREAM_PREFIX) && only_listens(former) => {
                 kind == DestinationKind::Bot

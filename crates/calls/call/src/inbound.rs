@@ -5,6 +5,8 @@
 //! - A call that needs a PIN is answered at once, and enters its room after the PIN.
 //! - A *routing callback* is an HTTP request that may refuse the call or ask for a PIN before the call enters.
 //! - A rule may name *callees*: phones that are called for the caller, and whose outcome decides on the answer.
+//!
+//! A call that *continues* at another rule takes these steps again.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -15,6 +17,10 @@ use crate::ending::RequestedEnd;
 use crate::pin_entry::{Dialled, PinEntry};
 use crate::wait::{Wait, WaitTimeout};
 use crate::{CallStatus, Input, Output, PinCheck, PinPrompt, RingOutcome, RouteOutcome};
+
+/// The time between two rings of a waiting caller's phones, as in Asterisk's queues. A person who has just declined the
+/// call, or has hung up another, can do something else meanwhile.
+const RING_PAUSE: Duration = Duration::from_secs(5);
 
 /// An admitted inbound call. Its room is known, or the caller must dial a PIN first.
 ///
@@ -30,6 +36,8 @@ pub struct InboundCall {
     /// A wait policy sets the sounds, the timeout and the fallback of a caller that waits for an agent or a person.
     wait: Wait,
     callees: Callees,
+    /// Whether the callees ring again and again, until the timeout of the wait.
+    rings_again: bool,
     /// Between [`Input::Routing`] and [`Input::Routed`].
     is_routing: bool,
     /// Whether the caller has joined its room.
@@ -46,6 +54,10 @@ enum Callees {
     Due,
     /// Until their outcome, other participants of the room do not answer the call.
     Ringing { is_heard: bool },
+    /// None has answered, and they ring again at this instant.
+    PausingUntil(Instant),
+    /// They have rung at another gateway, for a caller that has waited since this instant, and is not in its room yet.
+    Resumed(Instant),
 }
 
 /// Answer policy and timeouts of an inbound call.
@@ -146,6 +158,7 @@ impl InboundCall {
             ends_at,
             acked: true,
             callees: Callees::None,
+            rings_again: false,
             is_routing: false,
             wait: Wait::default(),
             has_entered: false,
@@ -191,6 +204,33 @@ impl InboundCall {
         self.callees = Callees::Due;
     }
 
+    /// Like [`Self::expect_callees`], but the phones ring again after each failure, until the timeout of the wait policy.
+    pub fn repeat_callees(&mut self) {
+        self.expect_callees();
+        self.rings_again = true;
+    }
+
+    /// When the caller has begun to wait for phones that ring again and again. `None` for any other call, and once they
+    /// have stopped.
+    #[must_use]
+    pub fn ringing_since(&self) -> Option<Instant> {
+        match self.callees {
+            Callees::Resumed(since) => Some(since),
+            Callees::Ringing { .. } | Callees::PausingUntil(_) if self.rings_again => {
+                self.wait.timed_since()
+            }
+            Callees::None | Callees::Due | Callees::Ringing { .. } | Callees::PausingUntil(_) => {
+                None
+            }
+        }
+    }
+
+    /// Goes on with [`Self::ringing_since`] of another process. Call it before the call enters its room.
+    pub fn resume_ringing(&mut self, since: Instant) {
+        self.callees = Callees::Resumed(since);
+        self.rings_again = true;
+    }
+
     /// Handles an event. Does nothing once the call is over.
     #[expect(
         clippy::needless_pass_by_value,
@@ -207,6 +247,7 @@ impl InboundCall {
             Input::NotEntered(reason) => self.end(480, reason),
             Input::Routing => self.is_routing = true,
             Input::Routed(outcome) => self.on_routed(outcome),
+            Input::Continued { asks_pin } => self.on_continued(asks_pin),
             Input::Cancelled => self.on_cancelled(),
             Input::Acked => self.on_acked(),
             Input::AckTimedOut => self.on_ack_timed_out(),
@@ -224,7 +265,7 @@ impl InboundCall {
                     .get_or_insert(RequestedEnd::new(status, now));
             }
             Input::Transferred => self.end(480, ReasonCode::Transferred),
-            Input::Rung(outcome) => self.on_rung(outcome),
+            Input::Rung(outcome) => self.on_rung(outcome, now),
             Input::SuspendWait(is_suspended) => self.wait.suspend(is_suspended, now),
             Input::AgentSilent => {
                 if self.wait.take_fallback(now) {
@@ -250,6 +291,7 @@ impl InboundCall {
             self.end(end.status, ReasonCode::EndRequested);
         }
         self.handle_wait_timeout(now);
+        self.ring_again(now);
         match &mut self.state {
             State::Ringing { gives_up_at, .. } if now >= *gives_up_at => {
                 self.end(
@@ -291,10 +333,16 @@ impl InboundCall {
         };
         let of_wait = self.wait.deadline();
         let of_request = self.requested_end.map(|end| end.at);
-        [Some(next), Some(self.ends_at), of_wait, of_request]
-            .into_iter()
-            .flatten()
-            .min()
+        [
+            Some(next),
+            Some(self.ends_at),
+            of_wait,
+            of_request,
+            self.next_ring(),
+        ]
+        .into_iter()
+        .flatten()
+        .min()
     }
 
     /// The next action to carry out.
@@ -338,12 +386,30 @@ impl InboundCall {
         }
     }
 
+    fn on_continued(&mut self, asks_pin: bool) {
+        self.end_wait();
+        self.wait = Wait::default();
+        self.callees = Callees::None;
+        self.rings_again = false;
+        self.has_entered = false;
+        self.on_routed(if asks_pin {
+            RouteOutcome::AskPin
+        } else {
+            RouteOutcome::Enter
+        });
+    }
+
     fn on_entered(&mut self, heard: bool, now: Instant) {
         self.has_entered = true;
-
+        let mut waits_since = now;
+        if let Callees::Resumed(since) = self.callees {
+            waits_since = since;
+            // The pause lets the former gateway's rings end, and a callee that has just answered there enter again.
+            self.callees = Callees::PausingUntil(now + RING_PAUSE);
+        }
         if heard {
             self.end_wait();
-        } else if self.wait.begin(now) {
+        } else if self.wait.begin(waits_since) {
             self.outputs.push_back(Output::BeginWait);
         }
         if self.callees == Callees::Due {
@@ -364,7 +430,7 @@ impl InboundCall {
         self.callees == Callees::None && (is_heard || self.config.answer == AnswerPolicy::AtOnce)
     }
 
-    fn on_rung(&mut self, outcome: RingOutcome) {
+    fn on_rung(&mut self, outcome: RingOutcome, now: Instant) {
         let callees = std::mem::replace(&mut self.callees, Callees::None);
         let is_heard = callees == Callees::Ringing { is_heard: true };
         match outcome {
@@ -373,6 +439,14 @@ impl InboundCall {
                 self.answer()
             }
             RingOutcome::FellBack => {}
+            // Each further ring of a loop would add calls to it.
+            RingOutcome::Failed(_, reason)
+                if self.rings_again
+                    && self.wait.deadline().is_some()
+                    && reason != ReasonCode::LoopDetected =>
+            {
+                self.callees = Callees::PausingUntil(now + RING_PAUSE);
+            }
             // The caller has waited with music, and talks to an agent or a person by now.
             RingOutcome::Failed(..) if is_heard && self.is_answered() && self.wait.has_policy() => {
             }
@@ -380,9 +454,33 @@ impl InboundCall {
         }
     }
 
+    fn next_ring(&self) -> Option<Instant> {
+        let Callees::PausingUntil(at) = self.callees else {
+            return None;
+        };
+        Some(at)
+    }
+
+    fn ring_again(&mut self, now: Instant) {
+        let is_waiting = matches!(self.state, State::Ringing { .. } | State::Active);
+        if is_waiting && self.next_ring().is_some_and(|at| at <= now) {
+            self.callees = Callees::Ringing { is_heard: false };
+            self.outputs.push_back(Output::RingCallees);
+        }
+    }
+
+    /// Phones that have rung again and again make way for the fallback. Others ring on until their own timeout.
+    fn fall_back(&mut self) {
+        if std::mem::take(&mut self.rings_again) {
+            self.callees = Callees::None;
+            self.outputs.push_back(Output::StopCallees);
+        }
+        self.outputs.push_back(Output::FallBack);
+    }
+
     fn on_bot_failed(&mut self, reason: ReasonCode, now: Instant) {
         if self.wait.take_fallback(now) {
-            self.outputs.push_back(Output::FallBack);
+            self.fall_back();
         } else {
             self.end(480, reason);
         }
@@ -395,6 +493,9 @@ impl InboundCall {
     }
 
     fn end_wait(&mut self) {
+        if self.next_ring().is_some() {
+            self.callees = Callees::None;
+        }
         if self.wait.end() {
             self.outputs.push_back(Output::EndWait);
         }
@@ -405,7 +506,7 @@ impl InboundCall {
             return;
         }
         match self.wait.handle_timeout(now) {
-            Some(WaitTimeout::FallBack) => self.outputs.push_back(Output::FallBack),
+            Some(WaitTimeout::FallBack) => self.fall_back(),
             Some(WaitTimeout::End) => self.end(480, ReasonCode::WaitTimeout),
             None => {}
         }

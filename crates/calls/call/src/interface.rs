@@ -26,6 +26,11 @@ pub enum Input {
     Routing,
     /// The routing policy of the rule has decided, after [`Output::Enter`].
     Routed(RouteOutcome),
+    /// The call has left its rule for a target, and begins again there. It stays answered if it was.
+    Continued {
+        /// Whether the target has a PIN.
+        asks_pin: bool,
+    },
     /// CANCEL came.
     Cancelled,
     /// The ACK of the 200 came.
@@ -161,6 +166,8 @@ pub enum Output {
     AbandonAgent,
     /// Call the phones that the rule names, then pass in [`Input::Rung`].
     RingCallees,
+    /// Stop these phones. No [`Input::Rung`] follows.
+    StopCallees,
     /// Report the answer or the refusal of a branch to its requester, which then settles it.
     ReportOutcome,
     /// Send INVITE, then pass in its outcome.

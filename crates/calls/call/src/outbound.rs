@@ -165,7 +165,7 @@ impl OutboundCall {
             Input::End { reason, .. } => self.end(reason),
             // Only inbound calls receive these.
             Input::Cancelled | Input::Acked | Input::AnswerRequested => {}
-            Input::Routing | Input::Routed(_) => {}
+            Input::Routing | Input::Routed(_) | Input::Continued { .. } => {}
             Input::TransportFailed | Input::Digit(_) => {}
             Input::PromptPlayed(_) | Input::PinChecked(_) | Input::Rung(_) => {}
         }

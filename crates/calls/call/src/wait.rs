@@ -101,6 +101,11 @@ impl Wait {
         })
     }
 
+    /// The start of a wait whose timeout runs.
+    pub(crate) fn timed_since(&self) -> Option<Instant> {
+        Some(self.deadline()? - self.timeout?)
+    }
+
     pub(crate) fn deadline(&self) -> Option<Instant> {
         match self.state {
             State::WaitingSince(since) if !self.is_suspended => Some(since + self.timeout?),

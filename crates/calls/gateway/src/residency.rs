@@ -5,7 +5,7 @@
 
 use tandem_dispatch::parts::external_rooms_text;
 use tandem_dispatch::{Decision, residency};
-use tandem_model::{ProjectId, Residency};
+use tandem_model::{DispatchRule, ProjectId, Residency};
 use tandem_outbound::OutboundRequest;
 use tandem_rooms::Cluster;
 
@@ -42,6 +42,15 @@ impl<'a> Location<'a> {
         info: &CallInfo,
     ) -> Result<Residency, Breach> {
         self.admit(self.of_inbound(project, decision, info))
+    }
+
+    /// The regions of a call that continues at this rule, if it can stay within them here.
+    pub(crate) fn admit_at_rule(
+        &self,
+        rule: &DispatchRule,
+        info: &CallInfo,
+    ) -> Result<Residency, Breach> {
+        self.admit(info.residency.intersection(&rule.residency()))
     }
 
     /// The regions of an outbound call, if it can stay within them here. The route of its country is read here too: a call

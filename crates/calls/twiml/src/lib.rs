@@ -6,6 +6,7 @@
 mod conversation;
 mod cookies;
 mod listening;
+mod menu;
 mod parse;
 mod refer;
 mod request;
@@ -40,4 +41,4 @@ pub use verb::{
     RecordingEvent, RecordingSource, RecordingSpec, Refer, SipResponse, SpeechInput,
     StatusCallback, Target, Verb, WaitAudio, is_same_server,
 };
-pub use write::{write, write_saved};
+pub use write::{rename_rule, write, write_saved};

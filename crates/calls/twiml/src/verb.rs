@@ -57,6 +57,10 @@ pub enum Verb {
     Hangup,
     /// `<Redirect>`: the document at this URL replaces the remaining verbs.
     Redirect(Target),
+    /// `<Redirect>rule:NAME</Redirect>`: the call continues at the dispatch rule with this name or id.
+    Continue(Box<str>),
+    /// The caller has pressed none of the keys of its rule's menu. Not in TwiML.
+    LeaveMenu,
     /// A verb that would connect the caller and is not supported, such as `<Enqueue>`. It counts as a party that has failed.
     Unsupported,
     /// Begins the *screening* of a `<Dial>`'s callee: documents that it hears alone, and can decline the call by. Not in TwiML.
@@ -131,6 +135,8 @@ pub struct Gather {
     pub reports_empty: bool,
     /// `None` unless `input` names `speech`.
     pub speech: Option<SpeechInput>,
+    /// The keys that have a target in the menu of the call's rule. Empty in TwiML.
+    pub menu_keys: Box<str>,
 }
 
 /// The settings of a `<Gather>` that takes speech.
@@ -354,6 +360,15 @@ impl Verb {
             .collect()
     }
 
+    /// The name or id of the rule at which the verb lets the call continue.
+    #[must_use]
+    pub fn rule(&self) -> Option<&str> {
+        let Self::Continue(name) = self else {
+            return None;
+        };
+        Some(name)
+    }
+
     /// Whether the verb turns the caller's speech into text.
     #[must_use]
     pub fn needs_recogniser(&self) -> bool {
@@ -379,8 +394,8 @@ impl Verb {
             Self::Pause(_) => "<Pause>",
             Self::Reject(_) => "<Reject>",
             Self::Hangup => "<Hangup>",
-            Self::Redirect(_) => "<Redirect>",
-            Self::Unsupported | Self::Screen | Self::End => return None,
+            Self::Redirect(_) | Self::Continue(_) => "<Redirect>",
+            Self::Unsupported | Self::LeaveMenu | Self::Screen | Self::End => return None,
         })
     }
 
@@ -393,6 +408,7 @@ impl Verb {
                     | Self::Conversation { .. }
                     | Self::Dial(_)
                     | Self::Redirect(_)
+                    | Self::Continue(_)
             )
     }
 

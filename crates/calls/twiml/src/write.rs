@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use tandem_model::{
-    ConferenceEventKind, MachinePolicy, PhoneNumber, StatusEvent, StreamFormat, StreamSides,
-    StreamSpec,
+    ConferenceEventKind, Fallback, MachinePolicy, PhoneNumber, StatusEvent, StreamFormat,
+    StreamSides, StreamSpec,
 };
 use tandem_ssml::Segment;
 
@@ -31,6 +31,27 @@ pub fn write(verbs: &[Verb]) -> String {
 #[must_use]
 pub fn write_saved(verbs: &[Verb]) -> String {
     write_with(verbs, UrlTable::new())
+}
+
+/// The text of a document in which each `<Redirect>` to the rule `old` leads to `new`. All else stays as its author has
+/// written it. So does a name with character references, or with blanks after `rule:`.
+#[must_use]
+pub fn rename_rule(document: &str, old: &str, new: &str) -> String {
+    const END: &str = "</Redirect>";
+    let target = |name| format!("{}{}", Fallback::RULE_PREFIX, escape(name));
+    let old = target(old);
+    document
+        .split_inclusive(END)
+        .map(|part| {
+            part.strip_suffix(END)
+                .and_then(|part| part.trim_end().strip_suffix(&old))
+                .filter(|start| start.trim_end().ends_with('>'))
+                .map_or_else(
+                    || part.to_owned(),
+                    |start| [start, &target(new), END].concat(),
+                )
+        })
+        .collect()
 }
 
 fn write_with(verbs: &[Verb], mut urls: UrlTable) -> String {
@@ -79,6 +100,10 @@ fn verb(verb: &Verb, urls: &mut UrlTable) -> String {
         Verb::Redirect(target) => Tag::new("Redirect")
             .with("method", target.method.as_str())
             .around_text(&urls.text(&target.url)),
+        Verb::Continue(name) => {
+            Tag::new("Redirect").around_text(&Fallback::Rule(name.clone()).to_string())
+        }
+        Verb::LeaveMenu => Tag::new("LeaveMenu").empty(),
         Verb::Unsupported => Tag::new("Enqueue").empty(),
         Verb::Screen => Tag::new("Screen").empty(),
         Verb::End => Tag::new("End").empty(),
@@ -210,6 +235,10 @@ fn gather(gather: &Gather, urls: &mut UrlTable) -> String {
         .with("finishOnKey", &gather.finish_keys)
         .with_seconds("timeout", gather.timeout)
         .with("actionOnEmptyResult", gather.reports_empty)
+        .with_optional(
+            "menuKeys",
+            Some(&gather.menu_keys).filter(|keys| !keys.is_empty()),
+        )
         .around(&cues)
 }
 

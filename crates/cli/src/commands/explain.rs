@@ -97,6 +97,8 @@ pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), CliErro
         pin: args.pin.clone(),
         authenticated: args.authenticated,
         revision: args.revision,
+        at: None,
+        keys: String::new(),
         draft: None,
     };
     let client = Client::new(&args.common.connection)?;

@@ -30,6 +30,7 @@ use crate::lent::LentCarriers;
 use crate::number_owners::{NumberOwners, Pattern};
 use crate::numbers::{NumberIndex, contains_number};
 use crate::object::stamps;
+use crate::rule_graph::RuleNames;
 use crate::{Accounts, Change, Event, Object, ObjectId};
 
 /// The trunks, route sets, rules, country routes, webhooks and accounts of one project at one revision, and the carriers
@@ -58,6 +59,7 @@ pub struct ProjectCatalog {
     outbound_numbers: NumberIndex<TrunkId>,
     registered_users: NumberIndex<TrunkId>,
     rule_numbers: NumberIndex<DispatchRuleId>,
+    rule_names: RuleNames,
     /// The operator's trunks and route sets that the project may use. They are not among its objects.
     lent: Arc<LentCarriers>,
     /// Replaces `lent` in [`Self::redacted`], which every request of the project needs.
@@ -190,6 +192,10 @@ impl ProjectCatalog {
     #[must_use]
     pub fn dispatch_rule(&self, id: &DispatchRuleId) -> Option<&Arc<DispatchRule>> {
         self.dispatch_rules.get(id)
+    }
+
+    pub(crate) fn rule_names(&self) -> &RuleNames {
+        &self.rule_names
     }
 
     /// The entry for exactly this destination, without falling back to the default entry.
@@ -542,6 +548,8 @@ impl ProjectCatalog {
         };
         let before = before.as_ref();
         self.rule_claims.replace(id, before, now);
+        self.rule_names
+            .replace(before.map(Arc::as_ref), now.map(Arc::as_ref));
         let [old, new] =
             [before, now].map(|rule| rule.map_or(&[][..], |rule| &rule.spec.scope.numbers));
         self.rule_numbers.replace(id, old, new);

@@ -27,7 +27,9 @@ use crate::joining::JoinEvent;
 use crate::route_graph::check_deletions;
 use crate::trust::{TrustEvent, TrustState};
 use crate::validate::check_attributes;
-use crate::{Actor, ClusterCatalog, Command, Envelope, Event, ProjectCatalog, Refusal, plan};
+use crate::{
+    Actor, ClusterCatalog, Command, Envelope, Event, ProjectCatalog, Refusal, plan, rule_graph,
+};
 
 /// Inputs of a decision besides the catalog and the command.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -58,6 +60,7 @@ pub fn decide(
     let own = cluster.view_or_closed(facts.actor.project);
     check_expected(&own, facts.expected_revision)?;
     let mut events = all_events_of(cluster, command, &facts)?;
+    rule_graph::complete(&own, &mut events, facts.recorded_at)?;
     own.check_limits(&events)?;
     project::check_events(cluster, &own, &events)?;
     own_trunks::guard(&own, &mut events)?;

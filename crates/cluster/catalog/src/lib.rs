@@ -35,6 +35,7 @@ mod reseal;
 mod revocations;
 mod rollback;
 mod route_graph;
+mod rule_graph;
 mod rule_work;
 pub mod texts;
 pub mod trust;
@@ -70,6 +71,7 @@ pub use refusal::Refusal;
 pub use reseal::{Resealer, Resealing};
 pub use revocations::{TokenRevocation, TokenRevocations, TokensRevoked};
 pub use rollback::Rollback;
+pub use rule_graph::{InvalidTarget, rule_targets};
 pub use validate::{attribute_warnings, check_call, check_has_codec, check_inline_trunk};
 pub use vault::{
     RESEALED_TOGETHER, Rotation, Rotations, SecretId, SecretKind, VaultCommand, VaultEvent,

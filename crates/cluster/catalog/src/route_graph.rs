@@ -4,6 +4,7 @@
 //! sets.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 
 use tandem_model::{RouteSet, TrunkId};
 
@@ -114,8 +115,8 @@ fn deleted_target(event: &Event) -> Option<&TrunkId> {
     Some(id)
 }
 
-/// The refusal to delete a trunk or set that `user` names.
-pub(crate) fn in_use(user: &Object, target: &TrunkId) -> Refusal {
+/// The refusal to delete a trunk, a set or a rule that `user` names.
+pub(crate) fn in_use(user: &Object, target: &impl Display) -> Refusal {
     let id = user.id();
     let name = user.name();
     Refusal::Conflict {

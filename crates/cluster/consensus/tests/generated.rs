@@ -34,7 +34,7 @@ fn generated_code_is_current() {
 }
 
 /// Settings in attributes, as beginnings of `name=value`. A release that does not know one would store and ignore it.
-const ATTRIBUTE_SETTINGS: [&str; 9] = [
+const ATTRIBUTE_SETTINGS: [&str; 15] = [
     "tandem.ring.",
     "tandem.wait.fallback=account:",
     "tandem.route.",
@@ -44,6 +44,12 @@ const ATTRIBUTE_SETTINGS: [&str; 9] = [
     "tandem.info.",
     "tandem.route.forward=number:dial",
     "tandem.headers.",
+    "tandem.hours.",
+    "tandem.menu.",
+    "tandem.target_only",
+    "tandem.ring.fallback=rule:",
+    "tandem.route.forward=rule:",
+    "tandem.wait.fallback=rule:",
 ];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.

@@ -1,4 +1,4 @@
-//! What a second leg inherits from the first: header fields, early media, and the cause of its end.
+//! The inheritance of a second leg from the first: header fields, early media, and the cause of its end.
 
 use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -35,7 +35,7 @@ struct Way {
     has_early_media: bool,
 }
 
-/// What leads to the second leg, after the caller's INVITE.
+/// The step that leads to the second leg, after the caller's INVITE.
 #[derive(Clone, Copy, PartialEq)]
 enum Step {
     Nothing,
@@ -264,7 +264,7 @@ impl Office {
     /// `rule` has further fields of the rule.
     fn start(way: &Way, mut rule: Value) -> Self {
         let data = tempfile::tempdir().expect("a folder");
-        // Nobody would answer a caller whose rule names no destination.
+        // A caller whose rule names no destination would never be answered.
         let flags: &[&str] = match way.attributes {
             [] => &["--answer", "at-once"],
             _ => &[],

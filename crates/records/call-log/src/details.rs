@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, SpeechUsage, Timestamp, TrunkId,
+    AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, RuleHop, SpeechUsage,
+    Timestamp, TrunkId,
 };
 
 use crate::{ApplicationRecord, PeerKind};
@@ -47,6 +48,8 @@ pub struct CallDetails {
     pub route_set: Option<TrunkId>,
     /// The transfers of the peer, oldest first.
     pub transfers: Vec<TransferRecord>,
+    /// The steps from the rule that has matched the call to its present destination, oldest first.
+    pub way: Vec<RuleHop>,
     /// The outcome of the routing callback; `None` if the rule has none.
     pub route: Option<Box<RouteRecord>>,
     /// The failed requests and the skipped TwiML of the call's application.

@@ -484,6 +484,15 @@ impl Participant {
         }
     }
 
+    /// Forgets that the caller has been heard, and has met an agent.
+    pub(crate) fn wait_anew(&mut self, outputs: &mut Outputs) {
+        self.needs_attendant = self.profile.has_wait_policy();
+        self.knows_agent = false;
+        if std::mem::take(&mut self.is_heard) {
+            outputs.notify(self.sid().clone(), Notification::Unattended);
+        }
+    }
+
     /// Tells a caller with a wait policy that it has got an attendant, or has lost it.
     pub(crate) fn set_attended(&mut self, is_attended: bool, outputs: &mut Outputs) {
         if !self.needs_attendant || self.is_heard == is_attended {

@@ -36,6 +36,7 @@ pub use join::{Client, Join, Joined, ParticipantHandle, Replaces};
 pub use observer::RoomObserver;
 pub use recorders::{RecorderSink, VoiceSource};
 pub use recordings::RecordingRequest;
+pub use registry::dispatches::Redispatch;
 pub use registry::moves::JobsUpdate;
 pub use registry::recording::NewSubjects;
 pub use registry::{ChangeError, NoSuchRoom, RoomDefaults, Rooms};

@@ -5,7 +5,7 @@
 //! is the audio stream of a caller in the media engine.
 
 mod checkpoint;
-mod dispatches;
+pub(crate) mod dispatches;
 mod metadata;
 pub(crate) mod moves;
 mod observer;

@@ -1,5 +1,6 @@
 //! One module for each target. Its corpus is the folder of the same name in `corpus`.
 
+mod attributes;
 mod body;
 mod bot;
 mod conversation;
@@ -31,6 +32,7 @@ pub type Target = fn(&[u8]);
 
 /// All targets, with their names.
 pub const TARGETS: &[(&str, Target)] = &[
+    ("attributes", attributes::run),
     ("body", body::run),
     ("bot", bot::run),
     ("conversation", conversation::run),

@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use tandem_api_base::ApiError;
 use tandem_control_plane::Vault;
 use tandem_dispatch::policy_tests::VERDICTS;
-use tandem_model::{Expectation, PhoneNumber, PinInput, PolicyTest};
+use tandem_model::{Expectation, MenuPolicy, PhoneNumber, PinInput, PolicyTest, RuleExit};
 use tandem_wire::admin as wire;
 
 /// The maximum number of tests in a request. The leader runs all required tests for each change.
@@ -39,6 +39,17 @@ pub(super) fn number(field: &'static str, text: &str) -> Result<PhoneNumber, Api
         number.check().map_err(|fault| invalid(field, fault))?;
     }
     Ok(number)
+}
+
+/// Checks the keys that a caller presses in menus.
+pub(super) fn keys<'a>(field: &'static str, text: &'a str) -> Result<&'a str, ApiError> {
+    let max = RuleExit::MAX_PER_CALL;
+    if text.len() <= max && text.chars().all(|key| MenuPolicy::KEYS.contains(key)) {
+        return Ok(text);
+    }
+    let problem =
+        format!("{text:?} are not keys: write up to {max} of 0 to 9, * and #, one for each menu");
+    Err(invalid(field, problem))
 }
 
 pub(super) fn pin(vault: &Vault, dialled: Option<&str>) -> PinInput {
@@ -88,6 +99,8 @@ fn policy_test(vault: &Vault, test: wire::PolicyTest) -> Result<PolicyTest, ApiE
         pin: pin(vault, call.pin.as_deref()),
         is_authenticated: call.authenticated,
         is_private: call.private,
+        at: call.at.map(tandem_api_calls::call_to_wire::time),
+        keys: keys("call.keys", &call.keys)?.into(),
         expect: expectation(test.expect.unwrap_or_default())?,
     })
 }
@@ -96,7 +109,7 @@ fn expectation(expect: wire::PolicyExpectation) -> Result<Expectation, ApiError>
     if expect == wire::PolicyExpectation::default() {
         return Err(invalid(
             "expect",
-            "the test cannot fail: set verdict, status, trunk, rule or room",
+            "the test cannot fail: set verdict, status, trunk, rule, room or target",
         ));
     }
     let verdict = expect.verdict;
@@ -124,5 +137,6 @@ fn expectation(expect: wire::PolicyExpectation) -> Result<Expectation, ApiError>
         trunk: expect.trunk.into(),
         rule: expect.rule.into(),
         room: expect.room.into(),
+        target: expect.target.into(),
     })
 }

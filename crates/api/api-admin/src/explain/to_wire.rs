@@ -53,6 +53,7 @@ pub(super) fn routing(routed: &Routed) -> wire::CallRouting {
         rule_id,
         rule_name,
         room_name: routed.room.clone().unwrap_or_default(),
+        way: Vec::new(),
     }
 }
 

@@ -31,6 +31,8 @@ pub(super) fn shared_room(rule: &DispatchRule) -> Option<String> {
         | DestinationKind::Phone
         | DestinationKind::Number
         | DestinationKind::Room
+        | DestinationKind::Menu
+        | DestinationKind::Rule
         | DestinationKind::Rejection => return None,
     };
     rule.spec.kind.is_shared().then(|| {

@@ -19,6 +19,10 @@ pub const INFO_TOPIC: &str = "lk.sip.info";
 pub const AGENT_PREFIX: &str = "tandem.agent.";
 /// Begins the names that [`HeaderPolicy`](crate::HeaderPolicy) reads.
 pub const HEADERS_PREFIX: &str = "tandem.headers.";
+/// Begins the names that [`HoursPolicy`](crate::HoursPolicy) reads.
+pub const HOURS_PREFIX: &str = "tandem.hours.";
+/// Begins the names that [`MenuPolicy`](crate::MenuPolicy) reads.
+pub const MENU_PREFIX: &str = "tandem.menu.";
 /// Begins the names that [`WaitPolicy`](crate::WaitPolicy) reads.
 pub const WAIT_PREFIX: &str = "tandem.wait.";
 /// Begins the names that [`RingPolicy`](crate::RingPolicy) reads.
@@ -43,7 +47,8 @@ const BOOLEAN: Value = Choice(&["true", "false"]);
 /// Is absent unless it is true.
 const FLAG: Value = Choice(&["true"]);
 const HTTP_URL: Value = Text("an `http` or `https` URL");
-const FALLBACK: Value = Text("`agent:NAME`, `account:USER`, `number:NUMBER` or `room:NAME`");
+const FALLBACK: Value =
+    Text("`rule:NAME`, `agent:NAME`, `account:USER`, `number:NUMBER` or `room:NAME`");
 const TEXT: Value = Text("text");
 const ID: Value = Text("an id");
 const NUMBER: Value = Text("a phone number");
@@ -82,12 +87,30 @@ attributes! {
     INFO_TYPES = "tandem.info.types", ContentTypes, AT_START,
         "The data that the call exchanges by SIP INFO, in place of the trunk's `info_types`. The default is `application/json`.";
 
+    TARGET_ONLY = "tandem.target_only", BOOLEAN, RULES,
+        "The rule matches no call by itself, and only gets those that continue at it. The default is `false`.";
+
+    HOURS_OPEN = "tandem.hours.open", Text("opening hours, such as `Mo-Fr 09:00-17:00; Dec 25 off`"), RULES,
+        "The times at which the rule takes its calls, in the syntax of OpenStreetMap.";
+    HOURS_TIME_ZONE = "tandem.hours.time_zone", Text("a time zone, such as `Europe/Berlin`"), RULES, "Is required for opening hours.";
+    HOURS_CLOSED = "tandem.hours.closed", FALLBACK, RULES, "Takes the calls while the rule is closed.";
+    HOURS_OVERRIDE = "tandem.hours.override", Choice(&["open", "closed"]), RULES,
+        "Opens or closes the rule by hand, whatever its hours say.";
+
+    MENU_PROMPT = "tandem.menu.prompt", Text("a text to speak, or the URL of a WAV or MP3 file"), RULES,
+        "Makes the rule a phone menu (IVR) that asks this.";
+    MENU_KEY = "tandem.menu.key.", FALLBACK, RULES, "Takes the call after this key: `0` to `9`, `*` or `#`.";
+    MENU_OTHERWISE = "tandem.menu.otherwise", FALLBACK, RULES,
+        "Takes the call after silence or another key. Without it, the menu asks three times, and then hangs up.";
+    MENU_TIMEOUT = "tandem.menu.timeout", Timeout, RULES, "The time for a key after the prompt. The default is `5s`.";
+    MENU_LANGUAGE = "tandem.menu.language", Text("a language, such as `de-DE`"), RULES, "Chooses the voice of the prompt.";
+
     WAIT_ANNOUNCEMENT = "tandem.wait.announcement", Text("the name of a sound, or `say:TEXT`"), AT_START,
         "Is played once. The sound `default` asks the caller to hold the line.";
     WAIT_MUSIC = "tandem.wait.music", Text("the name of a sound"), AT_START,
         "Is repeated in place of ringing. The sound `default` is built in.";
     WAIT_TIMEOUT = "tandem.wait.timeout", Timeout, AT_START,
-        "The time until the fallback. Without it, the call's usual limits apply.";
+        "The time until the fallback. Phones without `tandem.ring.fallback` ring again until then. Without it, the call's usual limits apply.";
     WAIT_SILENCE = "tandem.wait.silence", Timeout, AT_START,
         "The fallback also begins when the agent falls silent for this time.";
     WAIT_FALLBACK = "tandem.wait.fallback", FALLBACK, AT_START,
@@ -100,15 +123,15 @@ attributes! {
         "Rings all at once (the default), one after the other, or the first registered account without a call.";
     RING_TIMEOUT = "tandem.ring.timeout", Timeout, INBOUND, "How long each account rings. The default is `30s`.";
     RING_FALLBACK = "tandem.ring.fallback", FALLBACK, INBOUND,
-        "Takes the call if nobody answers. Without it, the call is rejected.";
+        "Takes the call if nobody answers. Without it, the call is rejected, unless it has `tandem.wait.timeout`.";
     RING_TRUNK = "tandem.ring.trunk", Trunk, RULES, "Is required for a fallback to a number.";
 
     ROUTE_URL = "tandem.route.url", HTTP_URL, RULES, "Your server, which is asked what to do with each call.";
     ROUTE_TIMEOUT = "tandem.route.timeout", Millis(ROUTE_TIMEOUTS_MS), RULES, "The time for the answer. The default is `2s`.";
-    ROUTE_TRUNK = "tandem.route.trunk", Trunk, RULES, "Is required for forwarding to a number.";
+    ROUTE_TRUNK = "tandem.route.trunk", Trunk, RULES, "Is required for forwarding to a number, also from a menu or after hours.";
     ROUTE_REFUSE = "tandem.route.refuse", Text("a SIP status from 400 to 699"), RULES,
         "Rejects calls. 401, 405, 407 and 420 to 423 are not allowed, because they need further headers.";
-    ROUTE_FORWARD = "tandem.route.forward", Text("`account:USER`, `number:NUMBER` or `number:dialled`"), RULES,
+    ROUTE_FORWARD = "tandem.route.forward", Text("`rule:NAME`, `account:USER`, `number:NUMBER` or `number:dialled`"), RULES,
         "Forwards calls. With `number:dialled`, the rule must name inbound trunks that have addresses or a password.";
     ROUTE_AGENTS = "tandem.route.agents", Text("up to 32 agents with weights from 0 to 65,535"), RULES,
         "Splits the calls between agents, as in `old=9,new=1`.";
@@ -166,7 +189,7 @@ attributes! {
     TRUNK_PHONE_NUMBER = "sip.trunkPhoneNumber", NUMBER, Reported, "Your own number in the call.";
     HOSTNAME = "sip.hostname", TEXT, Reported, "The host of the caller, or the address of the outbound trunk.";
     TRUNK_ID = "sip.trunkID", ID, Reported, "The trunk of the call.";
-    RULE_ID = "sip.ruleID", ID, Reported, "The rule of the call.";
+    RULE_ID = "sip.ruleID", ID, Reported, "The rule of the call. It changes when the call continues at another rule.";
     CALL_ID_FULL = "sip.callIDFull", TEXT, Reported, "The SIP Call-ID.";
     CALL_TAG = "sip.callTag", TEXT, Reported, "The peer's tag in the SIP dialog.";
     PEER_HOLD = "sip.hold", FLAG, Reported, "The peer has put the call on hold.";
@@ -273,6 +296,9 @@ pub fn is_private(name: &str) -> bool {
         ROUTE_PREFIX,
         MACHINE_PREFIX,
         HEADERS_PREFIX,
+        HOURS_PREFIX,
+        MENU_PREFIX,
+        TARGET_ONLY,
     ]
     .iter()
     .any(|prefix| name.starts_with(prefix))

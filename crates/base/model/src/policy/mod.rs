@@ -5,7 +5,9 @@
 
 mod agent;
 mod headers;
+mod hours;
 mod machine;
+mod menu;
 mod ring;
 mod routing;
 mod stream;
@@ -14,17 +16,21 @@ mod wait;
 
 pub use agent::AgentPolicy;
 pub use headers::{HeaderPolicy, InheritedFields, NotInherited};
+pub use hours::HoursPolicy;
 pub use machine::{AnsweredBy, MachineDetection, MachinePolicy};
+pub use menu::{MenuPolicy, MenuPrompt};
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
 pub use routing::{RoutingPolicy, WeightedAgent};
 pub use stream::{StreamFormat, StreamSides, StreamSpec};
 pub use voice::{HttpMethod, StatusEvent, VoicePolicy};
 pub use wait::WaitPolicy;
 
+use std::fmt;
+
 use crate::attribute::{self, InvalidAttribute, Place, millis, timeout};
 use crate::{Attributes, CallbackUrl, PhoneNumber, RoomName, TrunkId, WebhookUrl};
 
-/// The second choice for a caller that has waited too long.
+/// The target of a call that leaves its destination, for example after a wait, after hours, or by a key in a menu.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Fallback {
     /// The agent with this name replaces the agents of the room.
@@ -37,6 +43,34 @@ pub enum Fallback {
     Dialled(TrunkId),
     /// The caller moves to this room.
     Room(RoomName),
+    /// The call continues at the dispatch rule with this name or id.
+    Rule(Box<str>),
+}
+
+impl Fallback {
+    /// Precedes the name in the text of [`Self::Rule`].
+    pub const RULE_PREFIX: &str = "rule:";
+
+    /// The name or id of the rule at which the call continues; `None` for other targets.
+    #[must_use]
+    pub fn rule(&self) -> Option<&str> {
+        let Self::Rule(name) = self else { return None };
+        Some(name)
+    }
+}
+
+/// The value of an attribute that names this target.
+impl fmt::Display for Fallback {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Agent(name) => write!(formatter, "agent:{name}"),
+            Self::Account(name) => write!(formatter, "account:{name}"),
+            Self::Number(number, _) => write!(formatter, "number:{}", number.as_str()),
+            Self::Dialled(_) => write!(formatter, "number:{}", RoutingPolicy::DIALLED),
+            Self::Room(name) => write!(formatter, "room:{}", name.as_str()),
+            Self::Rule(name) => write!(formatter, "{}{name}", Self::RULE_PREFIX),
+        }
+    }
 }
 
 /// The errors in all attributes of a rule, an account or an outbound call: those that the table finds, and then the first
@@ -54,6 +88,9 @@ pub fn attribute_errors(
         StreamSpec::of(attributes).err(),
         VoicePolicy::of(attributes).err(),
         MachinePolicy::of(attributes).err(),
+        HoursPolicy::from_attributes(attributes).err(),
+        MenuPolicy::from_attributes(attributes).err(),
+        rule_for_outbound_call(place, attributes),
     ]
     .into_iter()
     .flatten()
@@ -62,6 +99,15 @@ pub fn attribute_errors(
         .iter()
         .filter_map(move |(name, value)| attribute::check(place, name, value).err())
         .chain(of_policies)
+}
+
+/// A rule describes a caller, so only an inbound call can continue at one.
+fn rule_for_outbound_call(place: Place, attributes: &Attributes) -> Option<InvalidAttribute> {
+    let value = attributes.get(attribute::WAIT_FALLBACK)?;
+    let is_wrong =
+        matches!(place, Place::Call | Place::Account) && value.starts_with(Fallback::RULE_PREFIX);
+    let remedy = "only an inbound call can continue at a rule: write agent:NAME, account:USER, number:NUMBER or room:NAME";
+    is_wrong.then(|| InvalidAttribute::new(attribute::WAIT_FALLBACK, value, remedy.to_owned()))
 }
 
 /// Passes each attribute with this prefix to `set`, by name and value. `None` if there is none.
@@ -85,6 +131,14 @@ fn required<'a>(name: &str, attributes: &'a Attributes) -> Result<&'a str, Strin
     match attributes.get(name) {
         Some(value) if !value.is_empty() => Ok(value),
         Some(_) | None => Err(format!("set {name}, too")),
+    }
+}
+
+/// Fails if the attribute is set.
+fn excluded(name: &str, attributes: &Attributes) -> Result<(), String> {
+    match required(name, attributes) {
+        Ok(_) => Err(format!("set either this or {name}")),
+        Err(_) => Ok(()),
     }
 }
 
@@ -116,6 +170,7 @@ fn fallback(
     match parts.filter(|(_, target)| !target.is_empty()) {
         Some(("agent", name)) => Ok(Fallback::Agent(name.into())),
         Some(("account", name)) => Ok(Fallback::Account(name.into())),
+        Some(("rule", name)) => Ok(Fallback::Rule(name.into())),
         Some(("room", name)) => RoomName::try_new(name)
             .map(Fallback::Room)
             .map_err(|fault| fault.to_string()),
@@ -132,7 +187,7 @@ fn fallback(
             ))
         }
         Some(_) | None => {
-            Err("write agent:NAME, account:USER, number:NUMBER or room:NAME".to_owned())
+            Err("write rule:NAME, agent:NAME, account:USER, number:NUMBER or room:NAME".to_owned())
         }
     }
 }

@@ -17,7 +17,8 @@ pub struct RingPolicy {
     pub strategy: RingStrategy,
     /// How long each account rings; [`Self::DEFAULT_TIMEOUT`] if absent.
     pub timeout: Option<Duration>,
-    /// Takes the call if no account answers. Without it, the call is refused.
+    /// Takes the call if no account answers. Without it, the accounts ring again while a wait policy with a timeout keeps
+    /// the caller, and any other call is refused.
     pub fallback: Option<Fallback>,
 }
 

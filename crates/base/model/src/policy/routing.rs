@@ -1,8 +1,8 @@
 use std::time::Duration;
 
 use super::{
-    Fallback, InvalidAttribute, RingPolicy, fallback, http_url, is_dialled, millis, read_policy,
-    required, trunk,
+    Fallback, InvalidAttribute, RingPolicy, excluded, fallback, http_url, is_dialled, millis,
+    read_policy, required, trunk,
 };
 use crate::weights::choose_by_weight;
 use crate::{Attributes, TrunkId, WebhookUrl, attribute};
@@ -25,7 +25,7 @@ pub struct RoutingPolicy {
     pub trunk: Option<TrunkId>,
     /// Refuses the call with this status, 400 to 699.
     pub refuse: Option<u16>,
-    /// The account or the number that rings for the caller; never an agent or a room.
+    /// The account or the number that rings for the caller, or the rule that takes the call; never an agent or a room.
     pub forward: Option<Fallback>,
     /// The agents of which each call gets one. Empty, or at least one weight is above 0.
     pub agents: Vec<WeightedAgent>,
@@ -81,10 +81,14 @@ impl RoutingPolicy {
     }
 
     /// Expresses `forward` as a ring policy that has no accounts, and has the target as its fallback. `None` without
-    /// `forward`.
+    /// `forward`, and for a rule.
     pub(crate) fn ring_policy(&self) -> Option<RingPolicy> {
         Some(RingPolicy {
-            fallback: Some(self.forward.clone()?),
+            fallback: Some(
+                self.forward
+                    .clone()
+                    .filter(|target| target.rule().is_none())?,
+            ),
             ..RingPolicy::default()
         })
     }
@@ -116,23 +120,17 @@ impl RoutingPolicy {
     }
 }
 
-/// Fails if the attribute is set.
-fn excluded(name: &str, attributes: &Attributes) -> Result<(), String> {
-    match required(name, attributes) {
-        Ok(_) => Err(format!("set either this or {name}")),
-        Err(_) => Ok(()),
-    }
-}
-
 fn forward(text: &str, attributes: &Attributes) -> Result<Fallback, String> {
     match text.split_once(':') {
         Some(("number", target)) if is_dialled(target) => {
             trunk(attribute::ROUTE_TRUNK, attributes).map(Fallback::Dialled)
         }
-        Some(("account" | "number", target)) if !target.trim().is_empty() => {
+        Some(("account" | "number" | "rule", target)) if !target.trim().is_empty() => {
             fallback(attribute::ROUTE_TRUNK, text, attributes)
         }
-        Some(_) | None => Err("write account:USER, number:NUMBER or number:dialled".to_owned()),
+        Some(_) | None => {
+            Err("write rule:NAME, account:USER, number:NUMBER or number:dialled".to_owned())
+        }
     }
 }
 

@@ -641,6 +641,12 @@ pub struct PolicyTestCall {
     /// The caller requests privacy (RFC 3323).
     #[prost(bool, tag = "6")]
     pub private: bool,
+    /// The time of the call, for opening hours. Without it, every rule is open. Opening or closing a rule by hand never fails a test.
+    #[prost(message, optional, tag = "7")]
+    pub at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The keys that the caller presses, one for each menu.
+    #[prost(string, tag = "8")]
+    pub keys: ::prost::alloc::string::String,
 }
 /// At least one field must be set.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -654,12 +660,15 @@ pub struct PolicyExpectation {
     /// An id or a name.
     #[prost(string, tag = "3")]
     pub trunk: ::prost::alloc::string::String,
-    /// An id or a name.
+    /// An id or a name of the rule that matches the call.
     #[prost(string, tag = "4")]
     pub rule: ::prost::alloc::string::String,
     /// "\*" stands for any text.
     #[prost(string, tag = "5")]
     pub room: ::prost::alloc::string::String,
+    /// The last target on the call's way, such as "rule:night" or "agent:support". A call that stays at its rule has that rule.
+    #[prost(string, tag = "6")]
+    pub target: ::prost::alloc::string::String,
 }
 /// The wanted state of objects. Each replaces the stored object with its id or, without an id, with its name.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -743,6 +752,69 @@ pub struct ExportResponse {
     #[prost(string, tag = "3")]
     pub next_page_token: ::prost::alloc::string::String,
 }
+/// One step that a call has taken from a rule to a target.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleHop {
+    /// Absent in a dry run.
+    #[prost(message, optional, tag = "1")]
+    pub time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The rule that the call has left.
+    #[prost(string, tag = "2")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub rule_name: ::prost::alloc::string::String,
+    /// Why it has left: "closed", "forward", "key-1" and so on, "otherwise" (silence or a wrong key), "unanswered", "wait",
+    /// "callback" or "twiml".
+    #[prost(string, tag = "4")]
+    pub exit: ::prost::alloc::string::String,
+    /// Such as "rule:night", "agent:support", "account:ann" or "room:lobby". "number" stands for any phone number.
+    #[prost(string, tag = "5")]
+    pub target: ::prost::alloc::string::String,
+    /// The rule that the target names. Empty for other targets.
+    #[prost(string, tag = "6")]
+    pub next_rule_id: ::prost::alloc::string::String,
+    /// The exit in words, such as "the caller pressed 1".
+    #[prost(string, tag = "7")]
+    pub cause: ::prost::alloc::string::String,
+}
+/// One step that calls can take from a rule to a target.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleLink {
+    #[prost(string, tag = "1")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub rule_name: ::prost::alloc::string::String,
+    /// As in RuleHop, but never "callback".
+    #[prost(string, tag = "3")]
+    pub exit: ::prost::alloc::string::String,
+    /// The calls that take it, in words, such as "key 1", "after 1m" or "outside Mo-Fr 09:00-17:00 (Europe/Berlin)".
+    #[prost(string, tag = "4")]
+    pub condition: ::prost::alloc::string::String,
+    /// The rule at which they continue. Both are empty for other targets.
+    #[prost(string, tag = "5")]
+    pub next_rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub next_rule_name: ::prost::alloc::string::String,
+    /// The destination of that rule, or else the target itself.
+    #[prost(message, optional, tag = "7")]
+    pub destination: ::core::option::Option<RuleDestination>,
+    /// Whether the exit is "closed", and the rule is closed at the time of the request.
+    #[prost(bool, tag = "8")]
+    pub is_closed_now: bool,
+}
+/// Whom the callers of a rule reach. It follows from the rule's attributes and agents.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleDestination {
+    /// "agent", "bot", "twiml", "menu", "phone", "number", "rule", "room" or "rejection".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// The agents, the URL without its tokens, the prompt, the accounts, the number, the rule, the room or the SIP status.
+    #[prost(string, tag = "2")]
+    pub target: ::prost::alloc::string::String,
+    /// The routing callback, which may choose another destination for each call. Empty without one.
+    #[prost(string, tag = "3")]
+    pub callback_url: ::prost::alloc::string::String,
+}
 /// Names a recorded call, or describes an inbound call for a dry run.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainRequest {
@@ -781,6 +853,12 @@ pub struct ExplainRequest {
     /// The Request-URI or its user part, if that differs from `to`. It is the called number where `to` matches nothing.
     #[prost(string, tag = "85")]
     pub request_uri: ::prost::alloc::string::String,
+    /// The time of the call, for opening hours. Now if absent.
+    #[prost(message, optional, tag = "86")]
+    pub at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The keys that the caller presses, one for each menu. The dry run stops at the menu after the last one.
+    #[prost(string, tag = "87")]
+    pub keys: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ExplainInviteRequest {
@@ -887,6 +965,12 @@ pub struct ExplainResponse {
     /// The id of the project that gets the call, or "default". Empty in a cluster without projects.
     #[prost(string, tag = "20")]
     pub project: ::prost::alloc::string::String,
+    /// The steps from the rule `rule_id` on. The room and the attributes are those at the end of the way.
+    #[prost(message, repeated, tag = "42")]
+    pub way: ::prost::alloc::vec::Vec<RuleHop>,
+    /// The steps that the call can still take from there, as in NumberRule. Only for a dry run.
+    #[prost(message, repeated, tag = "43")]
+    pub links: ::prost::alloc::vec::Vec<RuleLink>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Candidate {
@@ -937,7 +1021,7 @@ pub struct Notice {
     #[prost(string, tag = "3")]
     pub remedy: ::prost::alloc::string::String,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallRouting {
     /// As in ExplainResponse.
     #[prost(string, tag = "1")]
@@ -953,6 +1037,9 @@ pub struct CallRouting {
     /// With "\*" in place of a random suffix.
     #[prost(string, tag = "6")]
     pub room_name: ::prost::alloc::string::String,
+    /// As in ExplainResponse.
+    #[prost(message, repeated, tag = "7")]
+    pub way: ::prost::alloc::vec::Vec<RuleHop>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WhatIfRequest {
@@ -979,7 +1066,7 @@ pub struct WhatIfResponse {
     /// The number of replayed calls.
     #[prost(uint32, tag = "2")]
     pub replayed: u32,
-    /// The number of calls whose outcome, trunk or room would change.
+    /// The number of calls whose outcome, trunk, way or room would change.
     #[prost(uint32, tag = "3")]
     pub changed: u32,
     /// These calls, the latest first.
@@ -992,7 +1079,7 @@ pub struct WhatIfResponse {
     #[prost(string, repeated, tag = "6")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ChangedCall {
     #[prost(string, tag = "1")]
     pub call_id: ::prost::alloc::string::String,
@@ -1006,7 +1093,7 @@ pub struct ChangedCall {
     pub to: ::prost::alloc::string::String,
     #[prost(string, tag = "6")]
     pub source: ::prost::alloc::string::String,
-    /// One or more of "outcome", "trunk" and "room".
+    /// One or more of "outcome", "trunk", "way" and "room".
     #[prost(string, repeated, tag = "7")]
     pub changes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Without the draft.
@@ -1035,7 +1122,7 @@ pub struct RunPolicyTestsResponse {
     #[prost(message, repeated, tag = "2")]
     pub results: ::prost::alloc::vec::Vec<PolicyTestResult>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PolicyTestResult {
     #[prost(message, optional, tag = "1")]
     pub test: ::core::option::Option<PolicyTest>,
@@ -1837,7 +1924,7 @@ pub struct NumberRouting {
     pub is_in_other_project: bool,
 }
 /// A rule that takes calls to a number.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NumberRule {
     /// "built-in:account" for the number of an account.
     #[prost(string, tag = "1")]
@@ -1849,19 +1936,12 @@ pub struct NumberRule {
     /// The calls that the rule is limited to, in words, such as "with PIN" or "from +15105550199". Empty for all calls.
     #[prost(string, tag = "4")]
     pub condition: ::prost::alloc::string::String,
-}
-/// Whom the callers of a rule reach. It follows from the rule's attributes and agents.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RuleDestination {
-    /// "agent", "bot", "twiml", "phone", "number", "room" or "rejection".
-    #[prost(string, tag = "1")]
-    pub kind: ::prost::alloc::string::String,
-    /// The agents, the URL without its tokens, the accounts, the number, the room or the SIP status.
-    #[prost(string, tag = "2")]
-    pub target: ::prost::alloc::string::String,
-    /// The routing callback, which may choose another destination for each call. Empty without one.
-    #[prost(string, tag = "3")]
-    pub callback_url: ::prost::alloc::string::String,
+    /// The ways on from this rule, and from the rules that they lead to, each rule once and the nearest first. At most 64.
+    #[prost(message, repeated, tag = "5")]
+    pub links: ::prost::alloc::vec::Vec<RuleLink>,
+    /// Whether `links` leaves some out.
+    #[prost(bool, tag = "6")]
+    pub has_more_links: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCarrierSettingsRequest {
@@ -2982,6 +3062,9 @@ pub struct Call {
     pub route_set_id: ::prost::alloc::string::String,
     #[prost(message, repeated, tag = "60")]
     pub transfers: ::prost::alloc::vec::Vec<CallTransfer>,
+    /// The steps that the call has taken from the rule `rule_id` on, oldest first. Empty if it has stayed there.
+    #[prost(message, repeated, tag = "160")]
+    pub way: ::prost::alloc::vec::Vec<RuleHop>,
     /// Absent unless the rule has a routing callback.
     #[prost(message, optional, tag = "70")]
     pub route_callback: ::core::option::Option<RouteCallback>,

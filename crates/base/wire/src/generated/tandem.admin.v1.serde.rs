@@ -1288,6 +1288,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1449,6 +1452,9 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("transfers", &self.transfers)?;
         }
+        if true {
+            struct_ser.serialize_field("way", &self.way)?;
+        }
         struct_ser.serialize_field("route_callback", &self.route_callback)?;
         if true {
             struct_ser.serialize_field("attributes", &self.attributes)?;
@@ -1569,6 +1575,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             "route_set_id",
             "routeSetId",
             "transfers",
+            "way",
             "route_callback",
             "routeCallback",
             "attributes",
@@ -1641,6 +1648,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             Attempts,
             RouteSetId,
             Transfers,
+            Way,
             RouteCallback,
             Attributes,
             SentQuality,
@@ -1727,6 +1735,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "attempts" => Ok(GeneratedField::Attempts),
                             "routeSetId" | "route_set_id" => Ok(GeneratedField::RouteSetId),
                             "transfers" => Ok(GeneratedField::Transfers),
+                            "way" => Ok(GeneratedField::Way),
                             "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
                             "attributes" => Ok(GeneratedField::Attributes),
                             "sentQuality" | "sent_quality" => Ok(GeneratedField::SentQuality),
@@ -1810,6 +1819,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut attempts__ = None;
                 let mut route_set_id__ = None;
                 let mut transfers__ = None;
+                let mut way__ = None;
                 let mut route_callback__ = None;
                 let mut attributes__ = None;
                 let mut sent_quality__ = None;
@@ -2170,6 +2180,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             transfers__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Way => {
+                            if way__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("way"));
+                            }
+                            way__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::RouteCallback => {
                             if route_callback__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("routeCallback"));
@@ -2282,6 +2298,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     attempts: attempts__.unwrap_or_default(),
                     route_set_id: route_set_id__.unwrap_or_default(),
                     transfers: transfers__.unwrap_or_default(),
+                    way: way__.unwrap_or_default(),
                     route_callback: route_callback__,
                     attributes: attributes__.unwrap_or_default(),
                     sent_quality: sent_quality__,
@@ -3076,6 +3093,9 @@ impl serde::Serialize for CallRouting {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallRouting", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -3094,6 +3114,9 @@ impl serde::Serialize for CallRouting {
         }
         if true {
             struct_ser.serialize_field("room_name", &self.room_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("way", &self.way)?;
         }
         struct_ser.end()
     }
@@ -3116,6 +3139,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
             "ruleName",
             "room_name",
             "roomName",
+            "way",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3126,6 +3150,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
             RuleId,
             RuleName,
             RoomName,
+            Way,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3154,6 +3179,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                             "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
                             "ruleName" | "rule_name" => Ok(GeneratedField::RuleName),
                             "roomName" | "room_name" => Ok(GeneratedField::RoomName),
+                            "way" => Ok(GeneratedField::Way),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3179,6 +3205,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                 let mut rule_id__ = None;
                 let mut rule_name__ = None;
                 let mut room_name__ = None;
+                let mut way__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -3217,6 +3244,12 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                             }
                             room_name__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Way => {
+                            if way__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("way"));
+                            }
+                            way__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3229,6 +3262,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                     rule_id: rule_id__.unwrap_or_default(),
                     rule_name: rule_name__.unwrap_or_default(),
                     room_name: room_name__.unwrap_or_default(),
+                    way: way__.unwrap_or_default(),
                 })
             }
         }
@@ -12184,6 +12218,12 @@ impl serde::Serialize for ExplainRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainRequest", len)?;
         if true {
             struct_ser.serialize_field("from", &self.from)?;
@@ -12218,6 +12258,10 @@ impl serde::Serialize for ExplainRequest {
         if true {
             struct_ser.serialize_field("request_uri", &self.request_uri)?;
         }
+        struct_ser.serialize_field("at", &self.at)?;
+        if true {
+            struct_ser.serialize_field("keys", &self.keys)?;
+        }
         struct_ser.end()
     }
 }
@@ -12241,6 +12285,8 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             "account",
             "request_uri",
             "requestUri",
+            "at",
+            "keys",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -12256,6 +12302,8 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             Draft,
             Account,
             RequestUri,
+            At,
+            Keys,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -12289,6 +12337,8 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             "draft" => Ok(GeneratedField::Draft),
                             "account" => Ok(GeneratedField::Account),
                             "requestUri" | "request_uri" => Ok(GeneratedField::RequestUri),
+                            "at" => Ok(GeneratedField::At),
+                            "keys" => Ok(GeneratedField::Keys),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -12319,6 +12369,8 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                 let mut draft__ = None;
                 let mut account__ = None;
                 let mut request_uri__ = None;
+                let mut at__ = None;
+                let mut keys__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -12391,6 +12443,18 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             }
                             request_uri__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::At => {
+                            if at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("at"));
+                            }
+                            at__ = map_.next_value()?;
+                        }
+                        GeneratedField::Keys => {
+                            if keys__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keys"));
+                            }
+                            keys__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -12408,6 +12472,8 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                     draft: draft__,
                     account: account__.unwrap_or_default(),
                     request_uri: request_uri__.unwrap_or_default(),
+                    at: at__,
+                    keys: keys__.unwrap_or_default(),
                 })
             }
         }
@@ -12422,6 +12488,12 @@ impl serde::Serialize for ExplainResponse {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -12553,6 +12625,12 @@ impl serde::Serialize for ExplainResponse {
         if true {
             struct_ser.serialize_field("project", &self.project)?;
         }
+        if true {
+            struct_ser.serialize_field("way", &self.way)?;
+        }
+        if true {
+            struct_ser.serialize_field("links", &self.links)?;
+        }
         struct_ser.end()
     }
 }
@@ -12593,6 +12671,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "route_callback",
             "routeCallback",
             "project",
+            "way",
+            "links",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -12619,6 +12699,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             Residency,
             RouteCallback,
             Project,
+            Way,
+            Links,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -12663,6 +12745,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "residency" => Ok(GeneratedField::Residency),
                             "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
                             "project" => Ok(GeneratedField::Project),
+                            "way" => Ok(GeneratedField::Way),
+                            "links" => Ok(GeneratedField::Links),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -12704,6 +12788,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut residency__ = None;
                 let mut route_callback__ = None;
                 let mut project__ = None;
+                let mut way__ = None;
+                let mut links__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -12846,6 +12932,18 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             project__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Way => {
+                            if way__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("way"));
+                            }
+                            way__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Links => {
+                            if links__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("links"));
+                            }
+                            links__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -12874,6 +12972,8 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     residency: residency__.unwrap_or_default(),
                     route_callback: route_callback__,
                     project: project__.unwrap_or_default(),
+                    way: way__.unwrap_or_default(),
+                    links: links__.unwrap_or_default(),
                 })
             }
         }
@@ -25928,6 +26028,12 @@ impl serde::Serialize for NumberRule {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.NumberRule", len)?;
         if true {
             struct_ser.serialize_field("rule_id", &self.rule_id)?;
@@ -25938,6 +26044,12 @@ impl serde::Serialize for NumberRule {
         struct_ser.serialize_field("destination", &self.destination)?;
         if true {
             struct_ser.serialize_field("condition", &self.condition)?;
+        }
+        if true {
+            struct_ser.serialize_field("links", &self.links)?;
+        }
+        if true {
+            struct_ser.serialize_field("has_more_links", &self.has_more_links)?;
         }
         struct_ser.end()
     }
@@ -25955,6 +26067,9 @@ impl<'de> serde::Deserialize<'de> for NumberRule {
             "ruleName",
             "destination",
             "condition",
+            "links",
+            "has_more_links",
+            "hasMoreLinks",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -25963,6 +26078,8 @@ impl<'de> serde::Deserialize<'de> for NumberRule {
             RuleName,
             Destination,
             Condition,
+            Links,
+            HasMoreLinks,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -25989,6 +26106,8 @@ impl<'de> serde::Deserialize<'de> for NumberRule {
                             "ruleName" | "rule_name" => Ok(GeneratedField::RuleName),
                             "destination" => Ok(GeneratedField::Destination),
                             "condition" => Ok(GeneratedField::Condition),
+                            "links" => Ok(GeneratedField::Links),
+                            "hasMoreLinks" | "has_more_links" => Ok(GeneratedField::HasMoreLinks),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -26012,6 +26131,8 @@ impl<'de> serde::Deserialize<'de> for NumberRule {
                 let mut rule_name__ = None;
                 let mut destination__ = None;
                 let mut condition__ = None;
+                let mut links__ = None;
+                let mut has_more_links__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::RuleId => {
@@ -26038,6 +26159,18 @@ impl<'de> serde::Deserialize<'de> for NumberRule {
                             }
                             condition__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Links => {
+                            if links__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("links"));
+                            }
+                            links__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::HasMoreLinks => {
+                            if has_more_links__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("hasMoreLinks"));
+                            }
+                            has_more_links__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -26048,6 +26181,8 @@ impl<'de> serde::Deserialize<'de> for NumberRule {
                     rule_name: rule_name__.unwrap_or_default(),
                     destination: destination__,
                     condition: condition__.unwrap_or_default(),
+                    links: links__.unwrap_or_default(),
+                    has_more_links: has_more_links__.unwrap_or_default(),
                 })
             }
         }
@@ -26625,6 +26760,9 @@ impl serde::Serialize for PolicyExpectation {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyExpectation", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -26641,6 +26779,9 @@ impl serde::Serialize for PolicyExpectation {
         if true {
             struct_ser.serialize_field("room", &self.room)?;
         }
+        if true {
+            struct_ser.serialize_field("target", &self.target)?;
+        }
         struct_ser.end()
     }
 }
@@ -26656,6 +26797,7 @@ impl<'de> serde::Deserialize<'de> for PolicyExpectation {
             "trunk",
             "rule",
             "room",
+            "target",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -26665,6 +26807,7 @@ impl<'de> serde::Deserialize<'de> for PolicyExpectation {
             Trunk,
             Rule,
             Room,
+            Target,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -26692,6 +26835,7 @@ impl<'de> serde::Deserialize<'de> for PolicyExpectation {
                             "trunk" => Ok(GeneratedField::Trunk),
                             "rule" => Ok(GeneratedField::Rule),
                             "room" => Ok(GeneratedField::Room),
+                            "target" => Ok(GeneratedField::Target),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -26716,6 +26860,7 @@ impl<'de> serde::Deserialize<'de> for PolicyExpectation {
                 let mut trunk__ = None;
                 let mut rule__ = None;
                 let mut room__ = None;
+                let mut target__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -26750,6 +26895,12 @@ impl<'de> serde::Deserialize<'de> for PolicyExpectation {
                             }
                             room__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Target => {
+                            if target__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("target"));
+                            }
+                            target__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -26761,6 +26912,7 @@ impl<'de> serde::Deserialize<'de> for PolicyExpectation {
                     trunk: trunk__.unwrap_or_default(),
                     rule: rule__.unwrap_or_default(),
                     room: room__.unwrap_or_default(),
+                    target: target__.unwrap_or_default(),
                 })
             }
         }
@@ -26918,6 +27070,12 @@ impl serde::Serialize for PolicyTestCall {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyTestCall", len)?;
         if true {
             struct_ser.serialize_field("from", &self.from)?;
@@ -26937,6 +27095,10 @@ impl serde::Serialize for PolicyTestCall {
         if true {
             struct_ser.serialize_field("private", &self.private)?;
         }
+        struct_ser.serialize_field("at", &self.at)?;
+        if true {
+            struct_ser.serialize_field("keys", &self.keys)?;
+        }
         struct_ser.end()
     }
 }
@@ -26953,6 +27115,8 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
             "pin",
             "authenticated",
             "private",
+            "at",
+            "keys",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -26963,6 +27127,8 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
             Pin,
             Authenticated,
             Private,
+            At,
+            Keys,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -26991,6 +27157,8 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                             "pin" => Ok(GeneratedField::Pin),
                             "authenticated" => Ok(GeneratedField::Authenticated),
                             "private" => Ok(GeneratedField::Private),
+                            "at" => Ok(GeneratedField::At),
+                            "keys" => Ok(GeneratedField::Keys),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -27016,6 +27184,8 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                 let mut pin__ = None;
                 let mut authenticated__ = None;
                 let mut private__ = None;
+                let mut at__ = None;
+                let mut keys__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -27054,6 +27224,18 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                             }
                             private__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::At => {
+                            if at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("at"));
+                            }
+                            at__ = map_.next_value()?;
+                        }
+                        GeneratedField::Keys => {
+                            if keys__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keys"));
+                            }
+                            keys__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -27066,6 +27248,8 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                     pin: pin__,
                     authenticated: authenticated__.unwrap_or_default(),
                     private: private__.unwrap_or_default(),
+                    at: at__,
+                    keys: keys__.unwrap_or_default(),
                 })
             }
         }
@@ -31761,6 +31945,421 @@ impl<'de> serde::Deserialize<'de> for RuleDestination {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.RuleDestination", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RuleHop {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RuleHop", len)?;
+        struct_ser.serialize_field("time", &self.time)?;
+        if true {
+            struct_ser.serialize_field("rule_id", &self.rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("rule_name", &self.rule_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("exit", &self.exit)?;
+        }
+        if true {
+            struct_ser.serialize_field("target", &self.target)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_rule_id", &self.next_rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("cause", &self.cause)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RuleHop {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "time",
+            "rule_id",
+            "ruleId",
+            "rule_name",
+            "ruleName",
+            "exit",
+            "target",
+            "next_rule_id",
+            "nextRuleId",
+            "cause",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Time,
+            RuleId,
+            RuleName,
+            Exit,
+            Target,
+            NextRuleId,
+            Cause,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "time" => Ok(GeneratedField::Time),
+                            "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
+                            "ruleName" | "rule_name" => Ok(GeneratedField::RuleName),
+                            "exit" => Ok(GeneratedField::Exit),
+                            "target" => Ok(GeneratedField::Target),
+                            "nextRuleId" | "next_rule_id" => Ok(GeneratedField::NextRuleId),
+                            "cause" => Ok(GeneratedField::Cause),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RuleHop;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RuleHop")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RuleHop, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut time__ = None;
+                let mut rule_id__ = None;
+                let mut rule_name__ = None;
+                let mut exit__ = None;
+                let mut target__ = None;
+                let mut next_rule_id__ = None;
+                let mut cause__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Time => {
+                            if time__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("time"));
+                            }
+                            time__ = map_.next_value()?;
+                        }
+                        GeneratedField::RuleId => {
+                            if rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleId"));
+                            }
+                            rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RuleName => {
+                            if rule_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleName"));
+                            }
+                            rule_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Exit => {
+                            if exit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("exit"));
+                            }
+                            exit__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Target => {
+                            if target__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("target"));
+                            }
+                            target__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextRuleId => {
+                            if next_rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextRuleId"));
+                            }
+                            next_rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Cause => {
+                            if cause__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("cause"));
+                            }
+                            cause__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RuleHop {
+                    time: time__,
+                    rule_id: rule_id__.unwrap_or_default(),
+                    rule_name: rule_name__.unwrap_or_default(),
+                    exit: exit__.unwrap_or_default(),
+                    target: target__.unwrap_or_default(),
+                    next_rule_id: next_rule_id__.unwrap_or_default(),
+                    cause: cause__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RuleHop", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RuleLink {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RuleLink", len)?;
+        if true {
+            struct_ser.serialize_field("rule_id", &self.rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("rule_name", &self.rule_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("exit", &self.exit)?;
+        }
+        if true {
+            struct_ser.serialize_field("condition", &self.condition)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_rule_id", &self.next_rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_rule_name", &self.next_rule_name)?;
+        }
+        struct_ser.serialize_field("destination", &self.destination)?;
+        if true {
+            struct_ser.serialize_field("is_closed_now", &self.is_closed_now)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RuleLink {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "rule_id",
+            "ruleId",
+            "rule_name",
+            "ruleName",
+            "exit",
+            "condition",
+            "next_rule_id",
+            "nextRuleId",
+            "next_rule_name",
+            "nextRuleName",
+            "destination",
+            "is_closed_now",
+            "isClosedNow",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            RuleId,
+            RuleName,
+            Exit,
+            Condition,
+            NextRuleId,
+            NextRuleName,
+            Destination,
+            IsClosedNow,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
+                            "ruleName" | "rule_name" => Ok(GeneratedField::RuleName),
+                            "exit" => Ok(GeneratedField::Exit),
+                            "condition" => Ok(GeneratedField::Condition),
+                            "nextRuleId" | "next_rule_id" => Ok(GeneratedField::NextRuleId),
+                            "nextRuleName" | "next_rule_name" => Ok(GeneratedField::NextRuleName),
+                            "destination" => Ok(GeneratedField::Destination),
+                            "isClosedNow" | "is_closed_now" => Ok(GeneratedField::IsClosedNow),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RuleLink;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RuleLink")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RuleLink, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut rule_id__ = None;
+                let mut rule_name__ = None;
+                let mut exit__ = None;
+                let mut condition__ = None;
+                let mut next_rule_id__ = None;
+                let mut next_rule_name__ = None;
+                let mut destination__ = None;
+                let mut is_closed_now__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::RuleId => {
+                            if rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleId"));
+                            }
+                            rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::RuleName => {
+                            if rule_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("ruleName"));
+                            }
+                            rule_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Exit => {
+                            if exit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("exit"));
+                            }
+                            exit__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Condition => {
+                            if condition__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("condition"));
+                            }
+                            condition__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextRuleId => {
+                            if next_rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextRuleId"));
+                            }
+                            next_rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextRuleName => {
+                            if next_rule_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextRuleName"));
+                            }
+                            next_rule_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Destination => {
+                            if destination__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("destination"));
+                            }
+                            destination__ = map_.next_value()?;
+                        }
+                        GeneratedField::IsClosedNow => {
+                            if is_closed_now__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("isClosedNow"));
+                            }
+                            is_closed_now__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RuleLink {
+                    rule_id: rule_id__.unwrap_or_default(),
+                    rule_name: rule_name__.unwrap_or_default(),
+                    exit: exit__.unwrap_or_default(),
+                    condition: condition__.unwrap_or_default(),
+                    next_rule_id: next_rule_id__.unwrap_or_default(),
+                    next_rule_name: next_rule_name__.unwrap_or_default(),
+                    destination: destination__,
+                    is_closed_now: is_closed_now__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RuleLink", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for RuleOptions {

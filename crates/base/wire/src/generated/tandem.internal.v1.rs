@@ -2968,6 +2968,24 @@ pub struct StoredDetails {
     /// How far the times of a call that has moved are ahead of the wall clock of its present gateway.
     #[prost(sint64, tag = "170")]
     pub clock_offset_ms: i64,
+    #[prost(message, repeated, tag = "180")]
+    pub way: ::prost::alloc::vec::Vec<StoredHop>,
+}
+/// A step from a rule to a target, as in RuleHop of the admin API.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredHop {
+    #[prost(uint64, tag = "1")]
+    pub time_unix_nanos: u64,
+    #[prost(string, tag = "2")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub rule_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub exit: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub target: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub next_rule_id: ::prost::alloc::string::String,
 }
 /// Unknown values are empty.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4386,6 +4404,10 @@ pub struct SavedCall {
     pub tls_names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(enumeration = "PeerAudio", tag = "20")]
     pub peer_audio: i32,
+    /// When the caller has begun to wait for the phones of its rule, in milliseconds from the start of the call. Absent
+    /// unless these ring again and again.
+    #[prost(uint64, optional, tag = "180")]
+    pub ringing_since_ms: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedServer {
@@ -7524,6 +7546,25 @@ pub struct ReplaceAgentsRequest {
     #[prost(uint64, tag = "3")]
     pub at_unix_nanos: u64,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RedispatchRequest {
+    #[prost(fixed64, tag = "1")]
+    pub session: u64,
+    /// An empty value removes the attribute.
+    #[prost(btree_map = "string, string", tag = "2")]
+    pub attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Empty keeps the participant's metadata.
+    #[prost(string, tag = "3")]
+    pub metadata: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "4")]
+    pub agents: ::prost::alloc::vec::Vec<AgentSettings>,
+    /// The current time of the requesting node.
+    #[prost(uint64, tag = "5")]
+    pub at_unix_nanos: u64,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FindRequest {
     #[prost(string, tag = "2")]
@@ -8055,6 +8096,28 @@ pub mod rooms_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "ReplaceAgents"));
             self.inner.unary(req, path, codec).await
         }
+        /// Gives a caller that stays in its room the settings of the rule at which its call continues.
+        pub async fn redispatch(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RedispatchRequest>,
+        ) -> std::result::Result<tonic::Response<super::Done>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Rooms/Redispatch",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Rooms", "Redispatch"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns the node that has a room, if this node knows it. May claim the room's name for the requesting node.
         pub async fn find(
             &mut self,
@@ -8375,6 +8438,11 @@ pub mod rooms_server {
         fn replace_agents(
             &self,
             request: tonic::Request<super::ReplaceAgentsRequest>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
+        /// Gives a caller that stays in its room the settings of the rule at which its call continues.
+        fn redispatch(
+            &self,
+            request: tonic::Request<super::RedispatchRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::Done>, tonic::Status>> + Send;
         /// Returns the node that has a room, if this node knows it. May claim the room's name for the requesting node.
         fn find(
@@ -8762,6 +8830,49 @@ pub mod rooms_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReplaceAgentsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Rooms/Redispatch" => {
+                    #[allow(non_camel_case_types)]
+                    struct RedispatchSvc<T: Rooms>(pub Arc<T>);
+                    impl<T: Rooms> tonic::server::UnaryService<super::RedispatchRequest>
+                    for RedispatchSvc<T> {
+                        type Response = super::Done;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RedispatchRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Rooms>::redispatch(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RedispatchSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

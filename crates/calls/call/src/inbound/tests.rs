@@ -409,3 +409,99 @@ fn refused_call_is_not_answered_in_its_last_moment() {
         ]
     );
 }
+
+const BUSY: Input = Input::Rung(RingOutcome::Failed(486, ReasonCode::Busy));
+
+fn policy_with_music(fallback: Option<&str>) -> WaitPolicy {
+    WaitPolicy {
+        music: Some("default".into()),
+        timeout: Some(WAIT_TIMEOUT),
+        fallback: fallback.map(|name| tandem_model::Fallback::Rule(name.into())),
+        ..WaitPolicy::default()
+    }
+}
+
+/// An answered caller whose phones ring again and again.
+fn queued(fallback: Option<&str>) -> Script {
+    let mut script = Script::new(CONFIG);
+    script.call.set_wait_policy(&policy_with_music(fallback));
+    script.call.repeat_callees();
+    assert!(
+        script
+            .after(Input::Entered { heard: false })
+            .contains(&Output::RingCallees)
+    );
+    script.after(Input::Acked);
+    script
+}
+
+#[test]
+fn phones_ring_again_until_the_timeout() {
+    let mut script = queued(Some("agent"));
+    assert_eq!(script.after(BUSY), []);
+    assert_eq!(script.wait(RING_PAUSE), [Output::RingCallees]);
+    assert_eq!(
+        script.wait(WAIT_TIMEOUT - RING_PAUSE),
+        [Output::StopCallees, Output::FallBack]
+    );
+    assert_eq!(script.call.ringing_since(), None);
+
+    let mut script = queued(None);
+    script.after(BUSY);
+    let release = Output::Release(ReasonCode::WaitTimeout);
+    assert_eq!(script.wait(WAIT_TIMEOUT).last(), Some(&release));
+}
+
+#[test]
+fn phones_do_not_ring_again_for_an_attended_caller_or_a_loop() {
+    let mut script = queued(None);
+    script.after(BUSY);
+    assert_eq!(script.after(Input::Heard), [Output::EndWait]);
+    assert_eq!(script.wait(WAIT_TIMEOUT), []);
+
+    let looped = Input::Rung(RingOutcome::Failed(482, ReasonCode::LoopDetected));
+    let release = Output::Release(ReasonCode::LoopDetected);
+    assert_eq!(queued(None).after(looped).last(), Some(&release));
+}
+
+#[test]
+fn resumed_caller_keeps_its_timeout_and_its_phones() {
+    let mut former = queued(Some("agent"));
+    let waited = WAIT_TIMEOUT - RING_PAUSE - Duration::from_secs(1);
+    former.wait(waited);
+    let mut script = Script {
+        call: InboundCall::resumed(CONFIG, former.call.ends_at),
+        now: former.now,
+    };
+    script
+        .call
+        .resume_ringing(former.call.ringing_since().expect("they ring"));
+    script
+        .call
+        .set_wait_policy(&policy_with_music(Some("agent")));
+    script.after(Input::Entered { heard: false });
+
+    assert_eq!(script.wait(RING_PAUSE), [Output::RingCallees]);
+    assert_eq!(
+        script.wait(Duration::from_secs(1)),
+        [Output::StopCallees, Output::FallBack]
+    );
+}
+
+#[test]
+fn continued_call_begins_again_without_a_second_answer() {
+    let mut script = queued(Some("agent"));
+    script.after(BUSY);
+
+    let outputs = script.after(Input::Continued { asks_pin: true });
+
+    assert_eq!(
+        outputs,
+        [Output::EndWait, Output::Play(PinPrompt::EnterPin)]
+    );
+    assert_eq!(
+        script.wait(WAIT_TIMEOUT),
+        [],
+        "the former wait and its phones are over"
+    );
+}

@@ -94,6 +94,8 @@ pub enum RuleFallback {
     Agent(Box<str>),
     /// The caller moves to this room.
     Room(RoomName),
+    /// The call continues at another rule.
+    Rule,
 }
 
 /// How far a transferred caller has got on its way to the room of its target.
@@ -181,6 +183,13 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
         // The ring is not forgotten: one of these phones may have ended the wait.
         if matches!(self.purpose(caller), Some(Purpose::WaitFallback)) {
             self.outputs.push_back(RingsOutput::Cancel(caller));
+        }
+    }
+
+    /// The caller no longer waits for the phones of its rule.
+    pub fn handle_rule_end(&mut self, caller: K) {
+        if matches!(self.purpose(caller), Some(Purpose::Rule)) {
+            self.stop(caller);
         }
     }
 
@@ -325,6 +334,7 @@ fn unanswered<B, T>(failure: Failure, fallback: Option<&Fallback>) -> Verdict<B,
     let fallback = match fallback {
         Some(Fallback::Agent(name)) => Some(RuleFallback::Agent(name.clone())),
         Some(Fallback::Room(room)) => Some(RuleFallback::Room(room.clone())),
+        Some(Fallback::Rule(_)) => Some(RuleFallback::Rule),
         // Any failure of a call to the number outranks this reason, so it has had no trunk, no route or no number to show.
         Some(Fallback::Number(..) | Fallback::Dialled(_))
             if reason == ReasonCode::NotRegistered =>

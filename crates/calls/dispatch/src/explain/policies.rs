@@ -42,7 +42,7 @@ fn forwarding(policy: &RoutingPolicy) -> Option<String> {
         Fallback::Dialled(trunk) => Some(format!(
             " Trunk {trunk} calls the dialled number, if its limits allow it."
         )),
-        Fallback::Agent(_) | Fallback::Room(_) => None,
+        Fallback::Agent(_) | Fallback::Room(_) | Fallback::Rule(_) => None,
     }
 }
 

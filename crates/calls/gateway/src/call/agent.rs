@@ -49,6 +49,12 @@ impl AgentMonitor {
             Input::Heard | Input::Entered { heard: true } | Input::AnswerRequested
         );
         self.is_agent_lost &= !matches!(input, Input::Heard | Input::Entered { heard: true });
+        // A menu that has answered does not make up for the agent of the next rule.
+        if matches!(input, Input::Continued { .. }) {
+            self.is_attended = false;
+            self.is_agent_lost = false;
+            self.entered_at = None;
+        }
         if matches!(input, Input::Entered { .. }) {
             self.entered_at.get_or_insert(now);
         }

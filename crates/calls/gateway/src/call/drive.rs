@@ -22,7 +22,7 @@ use tandem_telemetry::instruments;
 use tandem_twiml::Action;
 
 use super::failover::{fence, save};
-use super::inbound::routing;
+use super::inbound::continuation;
 use super::media::trace;
 use super::outbound::{early_media, responses};
 use super::part::Part;
@@ -115,6 +115,8 @@ impl LiveCall {
         match action {
             Action::Dial(dial) => return ringing::dial::begin(self, &dial, cx),
             Action::CancelDial => return Some(ringing::dial::leave(self, cx)),
+            Action::Continue(name) => return Some(continuation::redirect(self, name, cx)),
+            Action::LeaveMenu(key) => return Some(continuation::leave_menu(self, key, cx)),
             Action::Refer(refer) => self.refer(&refer, cx),
             Action::Ringback(rings) => ringing::dial::set_ringback(&self.media, rings, cx.services),
             Action::JoinConference(name, role) => conference::join(self, &name, role, cx),
@@ -224,7 +226,7 @@ impl LiveCall {
                     self.report_status(StatusEvent::Ringing, cx.services);
                 }
             }
-            Output::Enter => return routing::begin(&mut self.sip(), cx).or_else(|| self.enter(cx)),
+            Output::Enter => return continuation::enter(self, cx),
             Output::Answer => self.answer(cx),
             Output::Refuse { status, reason } => self.refuse(status, reason, cx),
             Output::Hangup(reason) => {
@@ -256,6 +258,7 @@ impl LiveCall {
             }
             Output::Cancel(reason) => self.cancel(reason, cx),
             Output::RingCallees => return ringing::ring_callees(self, cx),
+            Output::StopCallees => ringing::stop_callees(self.slot, cx),
             Output::ReportOutcome => {
                 if let Side::Outbound(outbound) = &mut self.side {
                     outbound.report_outcome();

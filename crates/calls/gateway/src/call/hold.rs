@@ -182,6 +182,11 @@ impl CallHold {
         }
     }
 
+    /// The call has another wait policy, whose announcement has yet to be spoken.
+    pub(super) fn forget_announcement(&mut self) {
+        self.speech = None;
+    }
+
     pub(super) fn set_attended(&mut self, is_attended: bool) {
         self.is_attended = is_attended;
     }

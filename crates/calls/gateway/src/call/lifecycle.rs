@@ -3,7 +3,7 @@
 //! The parts in the table of [`Parts`] need no line here. The other fields need arguments of their own. `new` and `save`
 //! name every field of [`LiveCall`] without `..`, so a new one does not compile until it is saved, or left out on purpose.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_call::{Call, Input};
 use tandem_rooms::Restrictions;
@@ -79,6 +79,12 @@ impl LiveCall {
         for part in restored.parts.iter_mut() {
             part.restore(saved, restored.began);
         }
+        if let Call::Inbound(inbound) = &mut restored.state_machine
+            && let Some(offset) = saved.parts.ringing_since_ms
+            && let Some(since) = restored.began.checked_add(Duration::from_millis(offset))
+        {
+            inbound.resume_ringing(since);
+        }
         restored
     }
 
@@ -126,6 +132,7 @@ impl LiveCall {
             has_login: !requests.has_no_login(),
             has_passed_pin: entry.is_none()
                 && matches!(state_machine, Call::Inbound(inbound) if inbound.has_passed_pin()),
+            ringing_since_ms: ringing_since_ms(state_machine, *began),
             ..SavedParts::default()
         };
         for part in parts.iter() {
@@ -210,6 +217,14 @@ impl LiveCall {
             .filter_map(|part| part.handle_timeout(&mut call))
             .collect()
     }
+}
+
+fn ringing_since_ms(call: &Call, began: Instant) -> Option<u64> {
+    let Call::Inbound(inbound) = call else {
+        return None;
+    };
+    let offset = inbound.ringing_since()?.saturating_duration_since(began);
+    offset.as_millis().try_into().ok()
 }
 
 /// The target of a redirection has never had the credentials of the outbound trunk, and does not get them now.

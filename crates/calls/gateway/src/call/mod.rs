@@ -229,6 +229,14 @@ impl Side {
         }
     }
 
+    /// The former rule and the next one, while the call is still in the room of the former.
+    fn rules_of_continuation(&self) -> Option<(&DispatchRule, &DispatchRule)> {
+        match self {
+            Self::Inbound(inbound) => Some((inbound.rule_of_room.as_ref()?, &inbound.rule)),
+            Self::Outbound(_) => None,
+        }
+    }
+
     /// `None` for an inbound call.
     fn request(&self) -> Option<&OutboundRequest> {
         match self {
@@ -329,8 +337,10 @@ struct Inbound {
     /// Present while the caller hears the early media of its callee.
     early: Option<Box<EarlyAnswer>>,
     trunk: Option<Arc<InboundTrunk>>,
-    /// With the changes that a routing callback or a weight has made for this call.
+    /// With the changes that a routing callback, a weight or a former rule has made for this call.
     rule: Arc<DispatchRule>,
+    /// Present while a call that continues at `rule` is still in the room of this former one.
+    rule_of_room: Option<Arc<DispatchRule>>,
     routing: CallRouting,
     /// The request to enter the room, until its answer has come. It is repeated if the identity is taken.
     pending_join: Option<Box<Join>>,
@@ -588,7 +598,7 @@ impl SipSession<'_> {
     }
 }
 
-/// What a part may use when its timer is due. It reaches neither the state machine, nor other parts, nor other calls.
+/// The view of a call for a part whose timer is due. It reaches neither the state machine, nor other parts, nor other calls.
 struct PartContext<'a> {
     id: &'a CallId,
     slot: Slot,

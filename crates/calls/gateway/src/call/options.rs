@@ -176,6 +176,15 @@ impl<'a> CallProfile<'a> {
         self.side.rule()?.spec.attributes.ring_policy()
     }
 
+    /// Whether the phones of the call's rule ring until the timeout of its wait policy.
+    pub(super) fn rings_again(&self) -> bool {
+        self.ring_policy()
+            .is_some_and(|ring| ring.fallback.is_none())
+            && self
+                .wait_policy()
+                .is_some_and(|wait| wait.timeout.is_some())
+    }
+
     pub(super) fn built_in_rule(&self) -> Option<BuiltInRule> {
         BuiltInRule::of(self.side.rule()?.id.as_str())
     }

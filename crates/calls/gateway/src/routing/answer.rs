@@ -52,6 +52,11 @@ impl Answer {
         Ok(answer)
     }
 
+    /// Whether the answer has the field `forward`.
+    pub(crate) fn forwards(&self) -> bool {
+        self.attributes.contains_key(attribute::ROUTE_FORWARD)
+    }
+
     fn set(&mut self, name: &str, value: &Value) -> Result<(), BadAnswer> {
         match name {
             "refuse" => {

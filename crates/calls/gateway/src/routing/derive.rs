@@ -67,6 +67,10 @@ pub(crate) fn check_target(
                 "set tandem.route.trunk to an outbound trunk",
             ))
         }
+        Some(Fallback::Rule(name)) => catalog
+            .target_rule(name)
+            .map(drop)
+            .map_err(|error| wrong("forward", &error.to_string())),
         Some(_) | None => Ok(()),
     }
 }
@@ -167,7 +171,7 @@ fn replace_trunks(attributes: &mut Attributes, answer: &Answer) {
     }
 }
 
-/// Whether the answer says whom the caller talks to: an agent, a bot, accounts, a forwarding or a TwiML script. The
+/// Whether the answer says whom the caller talks to: an agent, a bot, accounts, a forwarding, a rule or a TwiML script. The
 /// party that the rule names is then removed, or both would talk to the caller.
 fn names_party(answer: &Answer) -> bool {
     let attributes = &answer.attributes;
@@ -195,6 +199,7 @@ fn remove_parties(attributes: &mut Attributes, rings_accounts: bool) {
             attribute::VOICE_TWIML,
         ]
         .contains(&&**name)
+            || name.starts_with(attribute::MENU_PREFIX)
             || (talks && name.starts_with(attribute::STREAM_PREFIX))
             || (!rings_accounts && name.starts_with(attribute::RING_PREFIX));
         !is_party

@@ -19,7 +19,7 @@ use std::fmt;
 use std::time::Duration;
 
 use roxmltree::ParsingOptions;
-use tandem_model::{CallbackUrl, VoicePolicy};
+use tandem_model::{CallbackUrl, Fallback, VoicePolicy};
 
 pub use self::dial::parse_address;
 pub use self::element::resolve;
@@ -147,7 +147,8 @@ fn verb(element: Element<'_>) -> Result<Option<Verb>, InvalidTwiml> {
         "Reject" if element.attribute("reason") == Some("busy") => Verb::Reject(486),
         "Reject" => Verb::Reject(603),
         "Hangup" => Verb::Hangup,
-        "Redirect" => Verb::Redirect(element.target(element.text(), "method")?),
+        "Redirect" => redirect(element)?,
+        "LeaveMenu" if element.is_saved() => Verb::LeaveMenu,
         "Screen" if element.is_saved() => Verb::Screen,
         "End" if element.is_saved() => Verb::End,
         "Enqueue" | "Pay" => return Ok(Some(Verb::Unsupported)),
@@ -155,6 +156,18 @@ fn verb(element: Element<'_>) -> Result<Option<Verb>, InvalidTwiml> {
     };
     element.accept();
     Ok(Some(verb))
+}
+
+fn redirect(element: Element<'_>) -> Result<Verb, InvalidTwiml> {
+    let Some(name) = element.text().strip_prefix(Fallback::RULE_PREFIX) else {
+        return element.target(element.text(), "method").map(Verb::Redirect);
+    };
+    // Twilio's libraries write it for every `<Redirect>`.
+    element.allow(&["method"]);
+    match name.trim() {
+        "" => Err(element.fault("write the name of a rule after rule:")),
+        name => Ok(Verb::Continue(name.into())),
+    }
 }
 
 impl Document {

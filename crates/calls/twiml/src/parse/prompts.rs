@@ -36,6 +36,7 @@ pub(super) fn gather(gather: Element<'_>) -> Result<Verb, InvalidTwiml> {
     let timeout = gather
         .seconds("timeout", 0..=MAX_SECONDS)
         .unwrap_or(DEFAULT_GATHER_TIMEOUT);
+    let menu_keys = gather.is_saved().then(|| gather.attribute("menuKeys"));
     Ok(Verb::Gather(Box::new(Gather {
         cues,
         action: gather.action_or_document()?,
@@ -44,6 +45,7 @@ pub(super) fn gather(gather: Element<'_>) -> Result<Verb, InvalidTwiml> {
         timeout,
         reports_empty: gather.flag("actionOnEmptyResult").unwrap_or(false),
         speech: speech_input(gather, timeout),
+        menu_keys: menu_keys.flatten().unwrap_or_default().into(),
     })))
 }
 

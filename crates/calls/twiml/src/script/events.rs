@@ -100,7 +100,7 @@ impl Script {
         self.actions.retain(|action| {
             !matches!(
                 action,
-                Action::Fetch(..) | Action::Dial(_) | Action::Refer(_)
+                Action::Fetch(..) | Action::Dial(_) | Action::Refer(_) | Action::Continue(_)
             )
         });
         if has_work {

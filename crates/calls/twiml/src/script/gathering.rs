@@ -161,6 +161,13 @@ impl Gathering {
         self.needs_speech().then_some(reason)
     }
 
+    /// The key that the caller has pressed, if it has a target in the menu of the call's rule.
+    pub(super) fn menu_choice(&self) -> Option<char> {
+        self.keys
+            .chars()
+            .find(|key| self.verb.menu_keys.contains(*key))
+    }
+
     /// The input for the verb's `action`. `None` if the next verb runs in its place.
     pub(super) fn trigger(&self) -> Option<Trigger> {
         if let Speech::Recognised(transcript) = &self.speech {

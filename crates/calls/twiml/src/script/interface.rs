@@ -95,6 +95,10 @@ pub enum Action {
     NoteVerb(&'static str),
     /// Note that this verb will not run, because an earlier one has left its document.
     NoteUnreached(&'static str),
+    /// Let the call continue at the dispatch rule with this name or id. If that fails, do as for [`Self::Fail`].
+    Continue(Box<str>),
+    /// The same for the target of this key in the rule's menu. `None` after silence or a wrong key.
+    LeaveMenu(Option<char>),
     /// Turn to the rule's fallback. Without one, end the call with this reason.
     Fail(ReasonCode),
     /// End the call.

@@ -315,6 +315,8 @@ impl Script {
             Verb::Pause(length) => self.step = Step::PausingUntil(now + length),
             Verb::Reject(status) => self.end(status, ReasonCode::TwimlRejected),
             Verb::Redirect(target) => self.fetch(target, Trigger::Redirect),
+            Verb::Continue(name) => self.leave_rule(Action::Continue(name)),
+            Verb::LeaveMenu => self.leave_rule(Action::LeaveMenu(None)),
             Verb::Unsupported => self.failure = Some(ReasonCode::TwimlVerbSkipped),
             Verb::Screen => self.set_screening(true),
             Verb::End if self.is_screening => self.set_screening(false),
@@ -445,8 +447,21 @@ impl Script {
         }
     }
 
+    /// Ends the verbs without ending the call, which gets those of its next rule.
+    fn leave_rule(&mut self, action: Action) {
+        self.leave_document();
+        self.attend(false);
+        self.actions.push_back(action);
+    }
+
     fn complete_gather(&mut self, gathering: Gathering) {
-        if let Some((target, trigger)) = gathering.verb.action.clone().zip(gathering.trigger()) {
+        if let Some(key) = gathering.menu_choice() {
+            // The repetitions of the menu are not verbs that an author has missed.
+            self.verbs.clear();
+            self.leave_rule(Action::LeaveMenu(Some(key)));
+        } else if let Some((target, trigger)) =
+            gathering.verb.action.clone().zip(gathering.trigger())
+        {
             self.fetch(target, trigger);
             if let Step::Fetching(again) = &mut self.step {
                 **again = Verb::Gather(gathering.verb);

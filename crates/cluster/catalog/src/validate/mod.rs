@@ -17,6 +17,7 @@ mod profile;
 mod route;
 mod route_set;
 mod routing;
+mod targets;
 mod tls_name;
 mod webhook;
 
@@ -171,6 +172,7 @@ pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     numbers::check_without_blocks("dispatch_rule.numbers", &spec.scope.numbers, remedy)?;
     check_rule_regions(spec)?;
     agent_split::check(spec)?;
+    targets::check(spec)?;
     check_media("dispatch_rule.media", spec.media.as_ref())
 }
 

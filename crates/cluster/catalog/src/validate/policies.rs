@@ -75,7 +75,9 @@ pub(crate) fn fallback_trunks(
     let of_fallbacks = [("wait", wait), ("ring", ring)].into_iter().filter_map(
         |(policy, fallback)| match fallback? {
             Fallback::Number(_, trunk) | Fallback::Dialled(trunk) => Some((policy, trunk)),
-            Fallback::Agent(_) | Fallback::Account(_) | Fallback::Room(_) => None,
+            Fallback::Agent(_) | Fallback::Account(_) | Fallback::Room(_) | Fallback::Rule(_) => {
+                None
+            }
         },
     );
     // A forwarded call also has a ring policy, and its error must name the attribute that the rule has.

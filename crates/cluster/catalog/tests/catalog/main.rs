@@ -9,6 +9,7 @@ mod route_sets;
 mod routes;
 mod routing;
 mod support;
+mod targets;
 mod update;
 mod validation;
 mod webhooks;

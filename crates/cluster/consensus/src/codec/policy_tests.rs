@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{Expectation, PhoneNumber, PinInput, PinTag, PolicyTest};
+use tandem_model::{Expectation, PhoneNumber, PinInput, PinTag, PolicyTest, Timestamp};
 
 use super::DecodeError;
 use crate::generated::events as wire;
@@ -25,6 +25,9 @@ pub(super) fn to_wire(tests: &[PolicyTest]) -> wire::PolicyTests {
         trunk: test.expect.trunk.to_string(),
         rule: test.expect.rule.to_string(),
         room: test.expect.room.to_string(),
+        at_unix_nanos: test.at.map(|at| at.unix_nanos),
+        keys: test.keys.to_string(),
+        target: test.expect.target.to_string(),
     };
     let tests = tests.iter().map(test).collect();
     wire::PolicyTests { tests }
@@ -49,12 +52,17 @@ fn policy_test(test: wire::PolicyTest) -> Result<PolicyTest, DecodeError> {
         },
         is_authenticated: test.is_authenticated,
         is_private: test.is_private,
+        at: test
+            .at_unix_nanos
+            .map(|unix_nanos| Timestamp { unix_nanos }),
+        keys: test.keys.into(),
         expect: Expectation {
             verdict: test.verdict.into(),
             status: status.map_err(|_| invalid("status"))?,
             trunk: test.trunk.into(),
             rule: test.rule.into(),
             room: test.room.into(),
+            target: test.target.into(),
         },
     })
 }

@@ -305,6 +305,12 @@ pub struct PolicyTest {
     pub rule: ::prost::alloc::string::String,
     #[prost(string, tag = "12")]
     pub room: ::prost::alloc::string::String,
+    #[prost(uint64, optional, tag = "13")]
+    pub at_unix_nanos: ::core::option::Option<u64>,
+    #[prost(string, tag = "14")]
+    pub keys: ::prost::alloc::string::String,
+    #[prost(string, tag = "15")]
+    pub target: ::prost::alloc::string::String,
 }
 /// A URL with its tokens.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

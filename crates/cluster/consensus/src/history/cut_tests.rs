@@ -74,6 +74,8 @@ fn policy_tests(list: u32, version: u32) -> Event {
         pin: PinInput::NotAsked,
         is_authenticated: false,
         is_private: false,
+        at: None,
+        keys: "".into(),
         expect: Expectation::default(),
     };
     Event::PolicyTestsSet(

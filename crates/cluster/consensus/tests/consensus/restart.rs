@@ -327,12 +327,15 @@ fn policy_test(pin: PinInput) -> PolicyTest {
         pin,
         is_authenticated: true,
         is_private: false,
+        at: Some(tandem_model::Timestamp { unix_nanos: 7 }),
+        keys: "1".into(),
         expect: Expectation {
             verdict: "enter".into(),
             status: Some(200),
             trunk: "carrier".into(),
             rule: "sales".into(),
             room: "shop_*".into(),
+            target: "rule:sales".into(),
         },
     }
 }

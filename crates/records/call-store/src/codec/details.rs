@@ -7,7 +7,8 @@ use tandem_call_log::{
     RouteRecord, SentQuality, TransferRecord,
 };
 use tandem_model::{
-    AnsweredBy, CountryCode, PartyNumbers, Residency, SpeechUsage, Timestamp, TrunkId,
+    AnsweredBy, CountryCode, DispatchRuleId, PartyNumbers, Residency, RuleExit, RuleHop,
+    SpeechUsage, Timestamp, TrunkId,
 };
 use tandem_wire::internal as wire;
 
@@ -78,6 +79,7 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
             round_trip_ms: sent.round_trip_ms,
             mos: sent.mos,
         }),
+        way: details.way.iter().map(encode_hop).collect(),
         route: details.route.as_deref().map(encode_route),
         quality: details.quality.iter().map(encode_sample).collect(),
     }
@@ -141,6 +143,7 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         },
         route_set: TrunkId::try_new(&stored.route_set_id).ok(),
         transfers: transfers.collect(),
+        way: stored.way.iter().filter_map(decode_hop).collect(),
         attributes: attributes
             .map(|(name, value)| (name.as_str().into(), value.as_str().into()))
             .collect(),
@@ -169,6 +172,31 @@ fn decode_caller_id(stored: &wire::StoredCallerId) -> CallerId {
         forwarded_from: optional(&stored.forwarded_from),
         verstat: optional(&stored.verstat),
     }
+}
+
+fn encode_hop(hop: &RuleHop) -> wire::StoredHop {
+    wire::StoredHop {
+        time_unix_nanos: hop.time.unix_nanos,
+        rule_id: hop.rule.to_string(),
+        rule_name: hop.rule_name.to_string(),
+        exit: hop.exit.to_string(),
+        target: hop.target.to_string(),
+        next_rule_id: text(hop.next_rule.as_ref().map(DispatchRuleId::as_str)),
+    }
+}
+
+/// `None` for an exit of a later release.
+fn decode_hop(hop: &wire::StoredHop) -> Option<RuleHop> {
+    Some(RuleHop {
+        time: Timestamp {
+            unix_nanos: hop.time_unix_nanos,
+        },
+        rule: DispatchRuleId::try_new(&hop.rule_id).ok()?,
+        rule_name: hop.rule_name.as_str().into(),
+        exit: RuleExit::parse(&hop.exit)?,
+        target: hop.target.as_str().into(),
+        next_rule: DispatchRuleId::try_new(&hop.next_rule_id).ok(),
+    })
 }
 
 fn encode_route(route: &RouteRecord) -> wire::StoredRoute {

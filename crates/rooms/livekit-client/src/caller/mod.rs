@@ -204,6 +204,10 @@ impl Caller {
             Change::Key(key) => self.queue(to_wire::key(key.digit)),
             Change::Packet(data) => self.queue(data.packet),
             Change::Agents(name, _) => self.replace_agents(name),
+            // At an external server, a call that continues at another rule enters another room.
+            Change::Redispatch(_) => {
+                tracing::error!("a caller at an external server cannot be redispatched")
+            }
             Change::Depart(reason) => return Err(End::Left(reason)),
         }
         self.overlay_unconfirmed(&mut self.link.attributes());

@@ -152,6 +152,24 @@ impl Room {
         found.is_some_and(Participant::is_waiting)
     }
 
+    /// Treats a caller like one that has just joined, with the wait policy that its attributes have now. Agents and streams
+    /// do not count for it, because they have been withdrawn and are about to leave.
+    pub fn wait_anew(&mut self, participant: &ParticipantSid) {
+        let Some(index) = self.position(participant) else {
+            return;
+        };
+        let has_person = self.participants.iter().any(|other| {
+            other.sid() != participant && !other.is_dependent() && other.is_attendant()
+        });
+        let caller = &mut self.participants[index];
+        caller.wait_anew(&mut self.outputs);
+        if has_person {
+            caller.notify_heard(&mut self.outputs);
+            caller.set_attended(true, &mut self.outputs);
+        }
+        self.update_mix();
+    }
+
     pub(super) fn has_attendant(&self) -> bool {
         self.participants.iter().any(Participant::is_attendant)
     }

@@ -13,7 +13,9 @@ use tandem_tasks::lock;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
-use crate::{Data, Departure, Key, ParticipantHandle, Rooms, SavedParticipant, SavedRoom};
+use crate::{
+    Data, Departure, Key, ParticipantHandle, Redispatch, Rooms, SavedParticipant, SavedRoom,
+};
 
 /// Attribute changes and keys that may wait to be sent.
 const CHANGE_BOUND: usize = 64;
@@ -31,6 +33,8 @@ pub enum Change {
     Packet(Data),
     /// See [`crate::Rooms::replace_agents`].
     Agents(Option<String>, Timestamp),
+    /// See [`crate::Rooms::redispatch`].
+    Redispatch(Box<Redispatch>),
 }
 
 /// A participant that is joining, or has joined, a room that may be on another node. Dropping it leaves the room.
@@ -95,6 +99,7 @@ impl LocalParticipant {
             Change::Key(key) => {
                 self.rooms.send(&self.handle, key.into());
             }
+            Change::Redispatch(change) => self.rooms.redispatch(&self.handle, &change),
             Change::Agents(name, at) => {
                 self.rooms
                     .replace_agents(&self.handle.room, name.as_deref(), at)
@@ -128,6 +133,18 @@ impl RemoteParticipant {
 
     /// Merges attributes into the participant's: here at once, and soon on the node of the room.
     pub fn set_attributes(&mut self, attributes: &[(&str, &str)]) {
+        self.merge_attributes(attributes);
+        let owned = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
+        self.send(Change::Attributes(attributes.iter().map(owned).collect()));
+    }
+
+    /// [`crate::Rooms::redispatch`] for the participant. Its attributes change here at once.
+    pub fn redispatch(&mut self, change: Redispatch) {
+        self.merge_attributes(&change.attribute_pairs());
+        self.send(Change::Redispatch(Box::new(change)));
+    }
+
+    fn merge_attributes(&self, attributes: &[(&str, &str)]) {
         for (name, value) in attributes {
             if value.is_empty() {
                 locked(&self.attributes).remove(*name);
@@ -135,8 +152,6 @@ impl RemoteParticipant {
                 locked(&self.attributes).insert((*name).into(), (*value).into());
             }
         }
-        let owned = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
-        self.send(Change::Attributes(attributes.iter().map(owned).collect()));
     }
 
     /// Sends a key that the caller has pressed to the other participants.

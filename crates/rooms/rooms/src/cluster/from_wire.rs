@@ -128,6 +128,17 @@ pub(crate) fn attributes(pairs: std::collections::BTreeMap<String, String>) -> A
     boxed.collect()
 }
 
+pub(crate) fn redispatch(request: wire::RedispatchRequest) -> crate::Redispatch {
+    crate::Redispatch {
+        attributes: request.attributes.into_iter().collect(),
+        metadata: request.metadata.into(),
+        agents: request.agents.into_iter().map(agent).collect(),
+        at: Timestamp {
+            unix_nanos: request.at_unix_nanos,
+        },
+    }
+}
+
 fn agent(agent: wire::AgentSettings) -> AgentDispatch {
     AgentDispatch {
         agent_name: agent.agent_name.into(),

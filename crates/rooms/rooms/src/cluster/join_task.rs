@@ -220,7 +220,8 @@ impl JoinTask {
                     last.extend(pairs);
                 }
                 Change::Depart(reason) => self.departure = reason,
-                Change::Key(_) | Change::Packet(_) | Change::Agents(..) => {}
+                Change::Key(_) | Change::Packet(_) | Change::Agents(..) | Change::Redispatch(_) => {
+                }
             }
         }
         if let Some(stream) = stream.filter(|_| !last.is_empty()) {
@@ -434,7 +435,7 @@ impl JoinTask {
                         self.send_change(stream, Change::Attributes(pairs)).await;
                         self.unconfirmed.clear();
                     }
-                    Change::Key(_) | Change::Packet(_) | Change::Agents(..) => {
+                    Change::Key(_) | Change::Packet(_) | Change::Agents(..) | Change::Redispatch(_) => {
                         self.send_change(stream, change).await;
                     }
                 },
@@ -560,6 +561,11 @@ impl JoinTask {
                         at_unix_nanos: at.unix_nanos,
                     };
                     client.replace_agents(message).await
+                }
+                Change::Redispatch(change) => {
+                    client
+                        .redispatch(to_wire::redispatch(session, *change))
+                        .await
                 }
                 Change::Packet(data) => {
                     let is_for_all = data.to.is_empty();

@@ -177,6 +177,17 @@ impl wire::rooms_server::Rooms for Service {
         Ok(Response::new(wire::Done {}))
     }
 
+    async fn redispatch(
+        &self,
+        request: Request<wire::RedispatchRequest>,
+    ) -> Result<Response<wire::Done>, Status> {
+        let request = request.into_inner();
+        let caller = self.participant(request.session)?;
+        self.rooms
+            .redispatch(&caller, &from_wire::redispatch(request));
+        Ok(Response::new(wire::Done {}))
+    }
+
     async fn find(
         &self,
         request: Request<wire::FindRequest>,

@@ -58,6 +58,16 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
     }
 }
 
+pub(crate) fn redispatch(session: u64, change: crate::Redispatch) -> wire::RedispatchRequest {
+    wire::RedispatchRequest {
+        session,
+        attributes: change.attributes.into_iter().collect(),
+        metadata: change.metadata.into(),
+        agents: change.agents.iter().map(agent).collect(),
+        at_unix_nanos: change.at.unix_nanos,
+    }
+}
+
 /// The request to join. The relay session, address and codec are left empty for `JoinTask` to fill in.
 pub(crate) fn enter(join: &Join) -> wire::EnterRequest {
     wire::EnterRequest {

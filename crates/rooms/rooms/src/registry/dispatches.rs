@@ -9,7 +9,29 @@ use tandem_model::{
 use tandem_room::{Dispatch, Room, RoomSnapshot, TooManyDispatches};
 
 use super::{ChangeError, NoSuchRoom, Rooms, locked};
-use crate::{ChangedRooms, RoomEvent};
+use crate::{ChangedRooms, ParticipantHandle, RoomEvent};
+
+/// The changes for a caller that stays in its room, while its call continues at another dispatch rule.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Redispatch {
+    /// An empty value removes the attribute.
+    pub attributes: Vec<(String, String)>,
+    /// Empty keeps the metadata of the participant.
+    pub metadata: Box<str>,
+    /// Replace the agents of the room. Without any, it gets the automatic dispatch, like a new room.
+    pub agents: Vec<AgentDispatch>,
+    /// The time of the request.
+    pub at: Timestamp,
+}
+
+impl Redispatch {
+    pub(crate) fn attribute_pairs(&self) -> Vec<(&str, &str)> {
+        self.attributes
+            .iter()
+            .map(|(name, value)| (&**name, &**value))
+            .collect()
+    }
+}
 
 impl Rooms {
     /// Requests an agent for a room.
@@ -49,6 +71,26 @@ impl Rooms {
         self.change(name, |room| {
             tracing::debug!(room = %room.state().sid(), dispatch = %id, "the agents of a room are replaced");
 room.update(|room| room.replace_agents(agent_name, id, at))
+        });
+    }
+
+    /// Gives a caller other attributes and agents. [`RoomEvent::Heard`] follows as after a join. Does nothing if the caller
+    /// has left.
+    pub fn redispatch(&self, caller: &ParticipantHandle, change: &Redispatch) {
+        let config = RoomConfig {
+            agents: change.agents.clone(),
+            ..RoomConfig::default()
+        };
+        let id = DispatchId::from_random(rand::random());
+        self.change_of(caller, |room| {
+            tracing::debug!(room = %room.state().sid(), participant = %caller.participant, "a caller gets the settings of another rule");
+            room.update(|room| {
+                room.set_attributes(&caller.participant, &change.attribute_pairs())?;
+                room.replace_agents(None, id, change.at);
+                add_configured(room, &config, &Attributes::new(), change.at);
+                room.wait_anew(&caller.participant);
+                room.set_description(&caller.participant, "", &change.metadata)
+            })
         });
     }
 

@@ -204,6 +204,11 @@ impl CallFailover {
         self.has_moved = true;
     }
 
+    /// The call is about to enter the room of a rule again.
+    pub(super) fn forget_move(&mut self) {
+        self.has_moved = false;
+    }
+
     /// Notes that the call has other regions than its copy says.
     pub(super) fn note_residency(&mut self) {
         self.copy.note_residency();
@@ -470,7 +475,7 @@ pub(super) fn handle_media(call: &mut LiveCall, is_flowing: bool, cx: &mut CallC
     }
 }
 
-/// What the final response to a re-INVITE means for its call.
+/// The consequence of the final response to a re-INVITE for its call.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ReinviteOutcome {
     /// It counts as the response to a refresh of the session.

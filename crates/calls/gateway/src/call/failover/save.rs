@@ -30,6 +30,12 @@ pub(super) fn may_have_news(call: &LiveCall) -> bool {
     if call.script.is_parsing() && matches!(call.side, Side::Inbound(_)) {
         return false;
     }
+    // Between two rules, the room and the verbs would not belong together. The earlier copy repeats the step.
+    let is_between_rules = call.side.rules_of_continuation().is_some()
+        || (call.side.rule().is_some() && call.participant.exists() && !call.script.has_begun());
+    if call.is_answered() && is_between_rules {
+        return false;
+    }
     if call.is_answered() {
         // Until the ACK, an earlier copy is the better one: it still has the INVITE, or the dialog that is being replaced.
         return is_established(&call.state_machine, &call.media) || !call.failover.copy.exists();

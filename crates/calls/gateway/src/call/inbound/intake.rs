@@ -318,8 +318,9 @@ impl Intake<'_> {
         };
         self.info.residency = residency;
         self.info.emergency = is_emergency.then(|| Box::new(evidence::of_emergency(self.invite)));
-        // After a PIN, another rule may take the call.
-        let policy = rule.spec.attributes.routing_policy().filter(|_| !asks_pin);
+        // After a PIN, or outside the rule's hours, another rule may take the call.
+        let is_final = !asks_pin && rule.spec.attributes.hours_policy().is_none();
+        let policy = rule.spec.attributes.routing_policy().filter(|_| is_final);
         if let Some(status) = policy.and_then(RoutingPolicy::refuses_all) {
             let refused = Refused::new(status, ReasonCode::RefusedByRule);
             return self.refuse(Some(decision), &refused, cx);
@@ -501,6 +502,7 @@ impl Intake<'_> {
                 reliable: Reliable::of(self.invite, rand::random()),
                 trunk: decision.trunk.clone(),
                 rule: cx.services.plane.vault().open_rule(rule),
+                rule_of_room: None,
                 routing: CallRouting::default(),
                 early: None,
                 pending_join: None,

@@ -1,6 +1,7 @@
 //! Inbound calls: `intake.rs` admits or refuses an INVITE, and this module sends the final response of an admitted
 //! call. Before that, `routing.rs` asks the callback of its rule, and `provisional.rs` lets it ring.
 
+pub(super) mod continuation;
 pub(crate) mod intake;
 pub(super) mod provisional;
 pub(crate) mod routing;
@@ -10,7 +11,7 @@ use std::sync::Arc;
 use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
 use tandem_dispatch::{BuiltInRule, PinInput, Verdict};
-use tandem_model::{DispatchRule, DispatchRuleId, ReasonCode, attribute};
+use tandem_model::{CallId, DispatchRule, DispatchRuleId, ReasonCode, attribute};
 use tandem_rtp_io::Media;
 use tandem_sip_proto::{Dialog, Flow, Reply, Transport};
 use tandem_telemetry::spans;
@@ -24,6 +25,7 @@ use super::spans::note_decision;
 use super::{CallContext, Inbound, LiveCall, Side, ringing, second_leg};
 use crate::record;
 use crate::saved_call::SavedCall;
+use crate::services::Services;
 use crate::sip::headers;
 use crate::sip::request::{IncomingRequest, Refused, session_reply, with_fields};
 
@@ -49,11 +51,16 @@ impl Inbound {
                 .or_else(|| Some(BuiltInRule::of(id.as_str())?.rule()))
         });
         let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
-        let mut rule = rule.map_or_else(blank_rule, |rule| plane.vault().open_rule(rule));
+        let first = rule.map_or_else(blank_rule, Arc::clone);
+        let present = continuation::replay(first, &saved.record, &catalog);
+        let mut rule = plane.vault().open_rule(&present);
         let answer = &saved.info.route_answer;
         // The routing callback of a rule is asked after that rule's PIN, so it has yet to be asked.
         let routing = if saved.parts.has_passed_pin && answer.is_empty() {
             CallRouting::default()
+        } else if saved.entry.is_none() && answer.is_empty() && !saved.record.details.way.is_empty()
+        {
+            CallRouting::at_target(true)
         } else {
             CallRouting::resume(&mut rule, answer, &saved.record.id)
         };
@@ -63,6 +70,7 @@ impl Inbound {
             reliable: None,
             trunk: trunk.cloned(),
             rule,
+            rule_of_room: None,
             routing,
             early: None,
             pending_join: None,
@@ -77,6 +85,23 @@ fn blank_rule() -> Arc<DispatchRule> {
     rule.id = DispatchRuleId::from_random(0);
     rule.spec.hide_phone_number = true;
     Arc::new(rule)
+}
+
+/// Compares a dialled PIN with the one that a rule has now. The tags of PINs change with the vault key, so the call's own
+/// copy of the rule will not do.
+fn is_pin_of(
+    rule: &DispatchRule,
+    dialled: Option<&str>,
+    call: &CallId,
+    services: &Services,
+) -> bool {
+    let cluster = services.plane.cluster_routing();
+    let tag = dialled.map(|pin| services.plane.vault().pin_tag_in(cluster.catalog(), pin));
+    cluster
+        .of_project(call.project())
+        .catalog()
+        .dispatch_rule(&rule.id)
+        .is_some_and(|stored| stored.spec.pin.as_ref().map(|pin| pin.tag) == tag)
 }
 
 impl LiveCall {
@@ -125,7 +150,7 @@ impl LiveCall {
         if is_phone {
             self.media.start_early(cx.services);
         } else {
-            // Nobody pays for a call before its answer, so the two parties must not be able to talk.
+            // A call is not billed before its answer, so the two parties must not be able to talk.
             self.media.with_leg(cx.services, Media::start_sending_early);
         }
     }
@@ -190,10 +215,12 @@ impl LiveCall {
         self.final_status = status;
     }
 
-    /// Asks the matcher again, now with the PIN, unless a routing callback has set the PIN.
+    /// Asks the matcher again, now with the PIN, unless the PIN is that of a routing callback or of a target.
     pub(super) fn check_pin(&mut self, pin: Option<&str>, cx: &CallContext<'_>) -> PinCheck {
         if let Side::Inbound(inbound) = &mut self.side
-            && let Some(check) = inbound.routing.check_pin(pin)
+            && let Some(check) = inbound
+                .routing
+                .check_pin(pin, || is_pin_of(&inbound.rule, pin, &self.id, cx.services))
         {
             return check;
         }

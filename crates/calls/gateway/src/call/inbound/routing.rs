@@ -37,6 +37,8 @@ pub(in crate::call) struct CallRouting(State);
 enum State {
     #[default]
     Undecided,
+    /// The call continues at a rule whose PIN the caller must dial first.
+    AwaitsPinOfRule,
     Asking(Box<Asking>),
     /// The caller must dial the PIN of the answer.
     AwaitsPin(Pin),
@@ -64,19 +66,45 @@ impl CallRouting {
         Self(answer.pin.map_or(State::Decided, State::AwaitsPin))
     }
 
+    /// The state of a call that has just continued at a target.
+    pub(super) fn at_target(asks_pin: bool) -> Self {
+        Self(if asks_pin {
+            State::AwaitsPinOfRule
+        } else {
+            State::Undecided
+        })
+    }
+
+    pub(super) fn is_undecided(&self) -> bool {
+        matches!(self.0, State::Undecided)
+    }
+
     fn take_request(&mut self) -> Option<Asking> {
         match std::mem::take(&mut self.0) {
             State::Asking(asking) => Some(*asking),
-            other @ (State::Undecided | State::AwaitsPin(_) | State::Decided) => {
+            other @ (State::Undecided
+            | State::AwaitsPinOfRule
+            | State::AwaitsPin(_)
+            | State::Decided) => {
                 self.0 = other;
                 None
             }
         }
     }
 
-    /// Compares a dialled PIN with that of the answer. `None` if the PIN selects a rule, whose policy then applies.
-    pub(super) fn check_pin(&mut self, dialled: Option<&str>) -> Option<PinCheck> {
+    /// Compares a dialled PIN with that of the answer, or of a target. `None` if the PIN selects a rule, whose policy then
+    /// applies.
+    pub(super) fn check_pin(
+        &mut self,
+        dialled: Option<&str>,
+        is_of_rule: impl FnOnce() -> bool,
+    ) -> Option<PinCheck> {
         match std::mem::take(&mut self.0) {
+            State::AwaitsPinOfRule if is_of_rule() => Some(PinCheck::Opens),
+            State::AwaitsPinOfRule => {
+                self.0 = State::AwaitsPinOfRule;
+                Some(PinCheck::Wrong)
+            }
             State::AwaitsPin(pin) if dialled == Some(pin.reveal()) => {
                 self.0 = State::Decided;
                 Some(PinCheck::Opens)
@@ -99,7 +127,7 @@ pub(in crate::call) fn begin(call: &mut SipSession<'_>, cx: &mut CallContext<'_>
     let spec = &inbound.rule.spec;
     let policy = spec.attributes.routing_policy();
     let has_decisions = policy.is_some() || spec.chooses_agent();
-    if !has_decisions || !matches!(inbound.routing.0, State::Undecided) {
+    if !has_decisions || !inbound.routing.is_undecided() {
         return None;
     }
     let Some(RoutingPolicy {
@@ -136,6 +164,11 @@ pub(in crate::call) fn begin(call: &mut SipSession<'_>, cx: &mut CallContext<'_>
             Some(decide(call.side.inbound()?, call.id, None, cx.services))
         }
     }
+}
+
+/// Whether the saved answer of a callback has named the call's target.
+pub(super) fn has_forwarded(answer: &[u8]) -> bool {
+    Answer::parse(answer).is_ok_and(|answer| answer.forwards())
 }
 
 /// Takes the outcome of the request, and returns the next step. `None` if the call no longer waits for it.

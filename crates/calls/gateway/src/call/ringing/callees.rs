@@ -98,7 +98,7 @@ impl Callees<'_> {
             Some(Fallback::Account(name)) => self.named(name),
             Some(Fallback::Number(number, trunk)) => self.fallback_number(number, trunk, policy),
             Some(Fallback::Dialled(trunk)) => self.dialled_number(trunk),
-            Some(Fallback::Agent(_) | Fallback::Room(_)) | None => None,
+            Some(Fallback::Agent(_) | Fallback::Room(_) | Fallback::Rule(_)) | None => None,
         };
         if policy.accounts.len() > 1 {
             self.early_media = EarlyMedia::NotToCaller;

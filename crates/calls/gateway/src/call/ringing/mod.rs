@@ -20,7 +20,7 @@ use tandem_audio::Sound;
 use tandem_call::ringing::{Parties, Purpose, Rings, RingsOutput, RuleFallback, Verdict};
 use tandem_call::{Input, RingOutcome};
 use tandem_dispatch::BuiltInRule;
-use tandem_model::{ParticipantSid, ReasonCode};
+use tandem_model::{ParticipantSid, ReasonCode, RuleExit};
 use tandem_outbound::{
     Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Ringer,
     Settlement,
@@ -33,6 +33,7 @@ use tokio::sync::oneshot;
 
 use self::callees::Callees;
 use self::transfer::AccountTransfer;
+use super::inbound::continuation;
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
@@ -261,6 +262,12 @@ pub(super) fn stop_wait_fallback(caller: Slot, cx: &mut CallContext<'_>) {
     carry_out(None, cx);
 }
 
+/// Stops the phones of the call's rule.
+pub(super) fn stop_callees(caller: Slot, cx: &mut CallContext<'_>) {
+    cx.ringing.rings.handle_rule_end(caller);
+    carry_out(None, cx);
+}
+
 /// Stops the ringback that this gateway plays to a caller, because its callee sends early media.
 pub(super) fn stop_ringback(call: CallProfile<'_>, media: &CallMedia, cx: &CallContext<'_>) {
     match cx.ringing.rings.purpose(call.slot) {
@@ -403,13 +410,11 @@ fn follow(
             if is_emergency(call.profile()) {
                 emergency::report_failed(&call.id, reason);
             }
-            let outcome = if fallback.is_some_and(|fallback| begin_fallback(fallback, call, cx)) {
-                cx.services.notice(&call.id, reason);
-                RingOutcome::FellBack
-            } else {
-                rejection
-            };
-            call.feed(Input::Rung(outcome), cx);
+            let input = fallback
+                .and_then(|fallback| begin_fallback(fallback, call, cx))
+                .inspect(|_| cx.services.notice(&call.id, reason))
+                .unwrap_or(Input::Rung(rejection));
+            call.feed(input, cx);
         }
         Verdict::WithdrawAgents => {
             call.participant.replace_agents(&call.id, None, cx.services);
@@ -421,15 +426,21 @@ fn follow(
     }
 }
 
-/// Returns `false` if the fallback cannot begin.
-fn begin_fallback(fallback: RuleFallback, call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
-    match fallback {
+/// Returns the resulting input; `None` if the fallback cannot begin.
+fn begin_fallback(
+    fallback: RuleFallback,
+    call: &mut LiveCall,
+    cx: &mut CallContext<'_>,
+) -> Option<Input> {
+    let has_begun = match fallback {
         RuleFallback::Agent(name) => {
             call.participant
                 .replace_agents(&call.id, Some(&name), cx.services)
         }
         RuleFallback::Room(room) => move_room::to_fallback(call, room, cx),
-    }
+        RuleFallback::Rule => return continuation::take_exit(call, RuleExit::Unanswered, cx).ok(),
+    };
+    has_begun.then_some(Input::Rung(RingOutcome::FellBack))
 }
 
 /// Stops the callees of an ended call, and lets the room end its other party.

@@ -10,7 +10,7 @@ use tandem_rooms::{Cluster, Entering, Join, NotEntered, ParticipantKind, Relayed
 use tandem_telemetry::spans;
 
 use super::announcement::Announcement;
-use super::{RoomParticipant, entry, relayed_audio};
+use super::{RoomParticipant, entry, redispatch, relayed_audio};
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side};
 use crate::forwarders::sink;
@@ -21,6 +21,7 @@ impl LiveCall {
     pub(crate) fn enter(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
         let sink = sink(self.slot, cx.command_sender);
         self.open_leg(cx);
+        let keeps_room = redispatch::keep_room(self, cx.node());
         if let Some(policy) = self.profile().wait_policy() {
             self.state_machine.set_wait_policy(&policy);
         }
@@ -33,6 +34,9 @@ impl LiveCall {
             && self.profile().suppresses_noise()
         {
             cx.services.media.suppress_noise(leg);
+        }
+        if keeps_room {
+            return Some(Input::Entered { heard: false });
         }
         let Some(entry) = self.take_entry(cx.node()) else {
             return Some(Input::NotEntered(ReasonCode::BadRoomName));
@@ -190,12 +194,17 @@ impl LiveCall {
     fn apply_ring_policy(&mut self) {
         let has_callees =
             self.profile().built_in_rule().is_some() || self.profile().ring_policy().is_some();
+        let rings_again = self.profile().rings_again();
         // A call that is in a bridge has rung before.
         if let Call::Inbound(call) = &mut self.state_machine
             && has_callees
             && self.info.bridge.is_none()
         {
-            call.expect_callees();
+            if rings_again {
+                call.repeat_callees();
+            } else {
+                call.expect_callees();
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ mod entering;
 pub(super) mod entry;
 pub(crate) mod events;
 pub(super) mod move_room;
+pub(super) mod redispatch;
 pub(super) mod rpc;
 mod suffix;
 
@@ -15,8 +16,8 @@ use tandem_call_log::CallRecord;
 use tandem_dispatch::Entry;
 use tandem_model::{Attributes, CallId, ParticipantSid, ReasonCode, attribute};
 use tandem_rooms::{
-    Data, Departure, Key, ParticipantHandle, RelayedAudio, RemoteParticipant, Restrictions,
-    SavedParticipant, SavedRoom,
+    Data, Departure, Key, ParticipantHandle, Redispatch, RelayedAudio, RemoteParticipant,
+    Restrictions, SavedParticipant, SavedRoom,
 };
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::reason_phrase;
@@ -201,6 +202,15 @@ impl RoomParticipant {
             Self::Absent | Self::Removed(_) => return false,
         }
         true
+    }
+
+    /// Gives the participant the attributes and the agents of another rule.
+    fn redispatch(&mut self, change: Redispatch, services: &Services) {
+        match self {
+            Self::Local(handle) => services.rooms.redispatch(handle, &change),
+            Self::Remote(handle) => handle.redispatch(change),
+            Self::Absent | Self::Removed(_) => {}
+        }
     }
 
     /// Takes the place of the call's participant in its former room, and takes over its media leg.

@@ -88,6 +88,8 @@ impl ScriptRunner<'_> {
             // These concern other parts, calls or rooms, so `drive.rs` has carried them out.
             Action::Dial(_)
             | Action::CancelDial
+            | Action::Continue(_)
+            | Action::LeaveMenu(_)
             | Action::Refer(_)
             | Action::Ringback(_)
             | Action::JoinConference(..)

@@ -26,6 +26,13 @@ pub(super) enum FirstDocument {
 
 impl FirstDocument {
     pub(super) fn read(call: CallProfile<'_>, node: LocalNode<'_>) -> Self {
+        if let Some(menu) = call
+            .side
+            .rule()
+            .and_then(|rule| rule.spec.attributes.menu_policy())
+        {
+            return Self::Ready(Some(Box::new(menu.into())));
+        }
         let text = match call.voice_policy() {
             Some(VoicePolicy {
                 twiml: Some(text), ..

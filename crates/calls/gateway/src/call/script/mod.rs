@@ -153,6 +153,20 @@ impl CallScript {
         }
     }
 
+    /// The call has another rule, whose verbs it reads next. Its recording and its listeners stay.
+    pub(super) fn restart(&mut self) {
+        self.first = FirstDocument::Unread;
+        if let Some(running) = &mut self.running {
+            running.owner = None;
+            running.former_owner = None;
+        }
+    }
+
+    /// Whether the verbs of the call's rule or request have been read.
+    pub(super) fn has_begun(&self) -> bool {
+        self.first.is_taken()
+    }
+
     /// Takes a key of the peer. Streams that talk get it from the room.
     pub(super) fn handle_key(&mut self, key: char, now: Instant) {
         if let Some(running) = &mut self.running {

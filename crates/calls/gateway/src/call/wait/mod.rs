@@ -1,13 +1,14 @@
 //! Callers that wait for an agent or a person: their music and their fallback.
 //!
 //! The *wait policy* of a call's rule or request names the sounds, a timeout, and the *fallback* after it: another
-//! agent, a number, an account or a room. The call's state machine decides when each function here runs.
+//! agent, a number, an account, a room or a rule. The call's state machine decides when each function here runs.
 
 pub(crate) mod fallback_call;
 
-use tandem_model::{Fallback, ReasonCode};
+use tandem_model::{Fallback, ReasonCode, RuleExit};
 use tandem_telemetry::instruments;
 
+use super::inbound::continuation;
 use super::room::move_room;
 use super::{CallContext, LiveCall, ringing};
 
@@ -59,6 +60,13 @@ fn begin_fallback(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         Fallback::Dialled(_) => ("number", false),
         Fallback::Account(name) => ("account", ringing::ring_wait_fallback(call, &name, cx)),
         Fallback::Room(room) => ("room", move_room::to_fallback(call, room, cx)),
+        Fallback::Rule(_) => {
+            let input = continuation::take_exit(call, RuleExit::Wait, cx);
+            (
+                "rule",
+                input.map(|input| call.handle_input(input, cx.now)).is_ok(),
+            )
+        }
     };
     tracing::debug!(call = %call.id, kind, has_begun, "a waiting caller turns to its fallback");
     instruments::wait_fallback(kind);

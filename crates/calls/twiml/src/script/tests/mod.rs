@@ -4,6 +4,8 @@ mod conversation;
 
 mod refer;
 
+mod rules;
+
 use tandem_model::{CallId, ConferenceEventKind, ConferenceState, ConferenceStatus, Timestamp};
 
 use super::*;
@@ -89,6 +91,8 @@ impl Call {
             Action::CancelDial => "cancel-dial".into(),
             Action::Answer => "answer".into(),
             Action::Notice(reason) => format!("notice:{reason}"),
+            Action::Continue(name) => format!("rule:{name}"),
+            Action::LeaveMenu(key) => format!("leave-menu:{}", key.unwrap_or('-')),
             Action::Fail(reason) => format!("fail:{reason}"),
             Action::End { status, reason } => format!("end:{status}:{reason}"),
         });

@@ -77,6 +77,8 @@ fn policy_tests(count: usize, tag: u8) -> Event {
         },
         is_authenticated: false,
         is_private: false,
+        at: None,
+        keys: "".into(),
         expect: Expectation::default(),
     };
     Event::PolicyTestsSet((0..count).map(test).collect())

@@ -1,0 +1,183 @@
+//! Lets a call continue at another rule, or at another destination of its own rule.
+//!
+//! The call takes an *exit* of its rule, such as its opening hours, a key of its menu or its fallback. It gets the next
+//! rule in place of the former one, and begins again with that rule's PIN, hours, routing callback and room. Its record
+//! lists these *hops*, and a gateway that takes the call over finds the present rule by following them again.
+
+use std::sync::Arc;
+
+use tandem_call::Input;
+use tandem_call_log::CallRecord;
+use tandem_catalog::ProjectCatalog;
+use tandem_dispatch::next_rule;
+use tandem_model::{DispatchRule, Fallback, ReasonCode, RuleExit, RuleHop};
+
+use super::routing::{self, CallRouting};
+use crate::call::room::{events, redispatch};
+use crate::call::{CallContext, LiveCall, ringing};
+use crate::record;
+
+/// The next step of a call that has passed the PIN of its rule. `None` while it waits for its room.
+pub(in crate::call) fn enter(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
+    let Some(inbound) = call.side.inbound() else {
+        return call.enter(cx);
+    };
+    // A rule that closes while its callback is asked keeps the call.
+    let spec = &inbound.rule.spec;
+    if spec.attributes.hours_policy().is_some()
+        && inbound.routing.is_undecided()
+        && spec.target_while_closed(tandem_telemetry::now()).is_some()
+    {
+        return Some(take_exit(call, RuleExit::Closed, cx).unwrap_or_else(rejection));
+    }
+    if let Some(input) = routing::begin(&mut call.sip(), cx) {
+        return Some(input);
+    }
+    let inbound = call.side.inbound()?;
+    if inbound.rule.spec.forwarding_to_rule().is_none() {
+        return call.enter(cx);
+    }
+    let is_answer = routing::has_forwarded(&call.info.route_answer);
+    let exit = if is_answer {
+        RuleExit::Callback
+    } else {
+        RuleExit::Forward
+    };
+    Some(take_exit(call, exit, cx).unwrap_or_else(rejection))
+}
+
+fn rejection(reason: ReasonCode) -> Input {
+    // After 503 the peer tries another gateway, which may be within the target's regions (RFC 3263 §4.3).
+    let status = if reason == ReasonCode::OutsideRegions {
+        503
+    } else {
+        480
+    };
+    Input::End { status, reason }
+}
+
+/// Follows the choice in the menu of the call's rule. `None` stands for silence or a wrong key.
+pub(in crate::call) fn leave_menu(
+    call: &mut LiveCall,
+    key: Option<char>,
+    cx: &mut CallContext<'_>,
+) -> Input {
+    let exit = key.map_or(RuleExit::Otherwise, RuleExit::Key);
+    let has_target = call
+        .side
+        .rule()
+        .is_some_and(|rule| rule.spec.target(exit).is_some());
+    if !has_target && key.is_none() {
+        return rejection(ReasonCode::NoMenuChoice);
+    }
+    take_exit(call, exit, cx).unwrap_or_else(Input::BotFailed)
+}
+
+/// Follows `<Redirect>rule:NAME</Redirect>`. If that fails, the call is treated like one whose application has failed.
+pub(in crate::call) fn redirect(
+    call: &mut LiveCall,
+    name: Box<str>,
+    cx: &mut CallContext<'_>,
+) -> Input {
+    continue_at(call, RuleExit::Twiml, &Fallback::Rule(name), cx)
+        .inspect_err(|reason| cx.services.notice(&call.id, *reason))
+        .unwrap_or_else(Input::BotFailed)
+}
+
+/// Continues at the target that the call's rule has for this exit. A failure is noted in the call's record.
+pub(in crate::call) fn take_exit(
+    call: &mut LiveCall,
+    exit: RuleExit,
+    cx: &mut CallContext<'_>,
+) -> Result<Input, ReasonCode> {
+    let catalog = cx.services.plane.catalog_of(call.id.project());
+    call.side
+        .rule()
+        .and_then(|rule| target(rule, exit, &catalog))
+        .ok_or(ReasonCode::UnknownTarget)
+        .and_then(|target| continue_at(call, exit, &target, cx))
+        .inspect_err(|reason| {
+            tracing::debug!(call = %call.id, %exit, %reason, "a call cannot leave its rule");
+            cx.services.notice(&call.id, *reason);
+        })
+}
+
+fn target(rule: &DispatchRule, exit: RuleExit, catalog: &ProjectCatalog) -> Option<Fallback> {
+    if exit == RuleExit::Callback {
+        return rule.spec.forwarding_to_rule().cloned();
+    }
+    let own = rule.spec.target(exit)?;
+    // The target may have been renamed since the call has got its rule. The stored rule then has the new name.
+    let is_stale = own
+        .rule()
+        .is_some_and(|name| catalog.target_rule(name).is_err());
+    let stored = || catalog.dispatch_rule(&rule.id)?.spec.target(exit);
+    is_stale.then(stored).flatten().or(Some(own)).cloned()
+}
+
+/// Changes nothing if it fails.
+fn continue_at(
+    call: &mut LiveCall,
+    exit: RuleExit,
+    target: &Fallback,
+    cx: &mut CallContext<'_>,
+) -> Result<Input, ReasonCode> {
+    let plane = &cx.services.plane;
+    let inbound = call.side.inbound().ok_or(ReasonCode::UnknownTarget)?;
+    let hops = plane
+        .calls()
+        .read_live(&call.id, |record| record.details.way.len());
+    if hops.unwrap_or_default() >= RuleExit::MAX_PER_CALL {
+        return Err(ReasonCode::TooManyRules);
+    }
+    let next = next_rule(&plane.catalog_of(call.id.project()), &inbound.rule, target)?;
+    let residency = cx
+        .location()
+        .admit_at_rule(&next, &call.info)
+        .or(Err(ReasonCode::OutsideRegions))?;
+
+    tracing::debug!(call = %call.id, rule = %inbound.rule.id, %exit, next = %next.id, "a call leaves its rule");
+    let hop = RuleHop::new(call.parts.details.now(), &inbound.rule, exit, target, &next);
+    plane.calls().update(&call.id, |record| {
+        record.details.way.push(hop);
+        record::follow_rule(&mut record.details, &next);
+    });
+    let asks_pin = next.spec.pin.is_some();
+    let former = std::mem::replace(&mut inbound.rule, plane.vault().open_rule(&next));
+    inbound.routing = CallRouting::at_target(asks_pin);
+    if call.participant.exists() {
+        inbound.rule_of_room.get_or_insert(former);
+    }
+    call.info.route_answer.clear();
+    // The next rule may hide a number that the former one has shown.
+    let filter = call.profile().header_filter(cx.services);
+    call.info
+        .from_headers
+        .retain(|(name, value)| !filter.hides_attribute(name, value));
+    events::room_bound(&mut call.sip(), &residency, cx);
+    ringing::stop_callees(call.slot, cx);
+    call.script.handle_move();
+    // A room would hear the PIN, and record it.
+    if asks_pin {
+        redispatch::leave_room(call, cx.services);
+    }
+    Ok(Input::Continued { asks_pin })
+}
+
+/// The present rule of a call that has begun at `first`, and has made the hops in its record. Hops that today's rules no
+/// longer allow are skipped, because the call has its room and its verbs already.
+pub(super) fn replay(
+    first: Arc<DispatchRule>,
+    record: &CallRecord,
+    catalog: &ProjectCatalog,
+) -> Arc<DispatchRule> {
+    record.details.way.iter().fold(first, |rule, hop| {
+        let target = match &hop.next_rule {
+            Some(id) => Some(Fallback::Rule(id.as_str().into())),
+            None => rule.spec.target(hop.exit).cloned(),
+        };
+        target
+            .and_then(|target| next_rule(catalog, &rule, &target).ok())
+            .unwrap_or(rule)
+    })
+}

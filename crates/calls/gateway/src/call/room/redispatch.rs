@@ -1,0 +1,161 @@
+//! Takes a call that is in a room to the destination of the rule at which it continues.
+//!
+//! A call that has a room of its own keeps that room where it can, and only gets other attributes and agents. A recording
+//! belongs to a room, so it then stays one file, and stays paused. Every other call leaves its room, and enters the next
+//! like a new call.
+
+use tandem_dispatch::has_unique_room;
+use tandem_model::{DispatchRule, RoomConfig, attribute};
+use tandem_rooms::Redispatch;
+
+use super::{RoomParticipant, entry};
+use crate::call::LiveCall;
+use crate::call::node::LocalNode;
+use crate::services::Services;
+
+/// These describe the call's place in its former room, or come from the next rule.
+const LEFT_BEHIND: [&str; 15] = [
+    attribute::AGENT_DIALLED,
+    attribute::ANNOUNCEMENT_PENDING,
+    attribute::BRIDGE_ID,
+    attribute::BRIDGE_WAIT_SECONDS,
+    attribute::BRIDGED_CALL_ID,
+    attribute::CALL_STATUS,
+    attribute::CONFERENCE,
+    attribute::CONFERENCE_EVENTS,
+    attribute::CONFERENCE_STATUS,
+    attribute::HOSTNAME,
+    attribute::OUTLASTS_BRIDGE,
+    attribute::PHONE_NUMBER,
+    attribute::RULE_ID,
+    attribute::TRACEPARENT,
+    attribute::TRUNK_PHONE_NUMBER,
+];
+
+/// Returns `true` if the call stays in its room with its new rule. Otherwise it is in no room, or does not continue.
+pub(super) fn keep_room(call: &mut LiveCall, node: LocalNode<'_>) -> bool {
+    let Some(inbound) = call.side.inbound() else {
+        return false;
+    };
+    let Some(former) = &inbound.rule_of_room else {
+        return false;
+    };
+    let is_recorded = call.participant.read_attributes(node.services, |all| {
+        all.get(attribute::RECORDING)
+            .is_some_and(|value| &**value == "true")
+    });
+    // An external server has no request that changes all this at once.
+    let may_stay = node.cluster.backend().is_none()
+        && !call.failover.has_moved()
+        && call.participant.id().is_some()
+        && can_share_room(former, &inbound.rule, is_recorded);
+    let Some(change) = may_stay.then(|| change(call, node)).flatten() else {
+        leave_room(call, node.services);
+        return false;
+    };
+    tracing::debug!(call = %call.id, "a call stays in its room with another rule");
+    call.participant.redispatch(change, node.services);
+    forget_rule(call);
+    true
+}
+
+/// Whether the room that `former` has given a call will do for `next`. For the sake of a recording, it need not have the
+/// name and the settings that `next` would give it.
+fn can_share_room(former: &DispatchRule, next: &DispatchRule, is_recorded: bool) -> bool {
+    let is_private = has_unique_room(former) && has_unique_room(next);
+    // The name of the room and the caller's identity may have the number, and the room may be in any of the former regions.
+    let is_allowed = former.spec.hide_phone_number == next.spec.hide_phone_number
+        && former.residency() == next.residency();
+    let is_alike = || former.spec.kind == next.spec.kind && settings(former) == settings(next);
+    is_private && is_allowed && (is_recorded || is_alike())
+}
+
+/// The settings of a rule's room, without its agents.
+fn settings(rule: &DispatchRule) -> RoomConfig {
+    RoomConfig {
+        agents: Vec::new(),
+        ..rule
+            .spec
+            .room
+            .config
+            .as_deref()
+            .cloned()
+            .unwrap_or_default()
+    }
+}
+
+/// `None` if the rule would give a room no valid name.
+fn change(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispatch> {
+    let entry = entry::first_entry(call.profile(), node)?;
+    let present = call.participant.attributes(node.services);
+    let removed = present
+        .keys()
+        .filter(|name| is_setting_of_rule(name) && !entry.attributes.contains_key(*name))
+        .map(|name| (name.to_string(), String::new()));
+    let added = entry
+        .attributes
+        .iter()
+        .filter(|(name, _)| !present.contains_key(*name) || is_chosen_anew(call, name))
+        .map(|(name, value)| (name.to_string(), value.to_string()));
+    let config = call.side.rule()?.spec.room.config.as_ref();
+    Some(Redispatch {
+        attributes: removed.chain(added).collect(),
+        metadata: entry.metadata.clone(),
+        agents: config
+            .map(|config| config.agents.clone())
+            .unwrap_or_default(),
+        at: tandem_telemetry::now(),
+    })
+}
+
+/// Takes a call that continues out of its room. The attributes that it has gained so far go with it, such as those from its
+/// header fields.
+pub(in crate::call) fn leave_room(call: &mut LiveCall, services: &Services) {
+    if !call.participant.exists() {
+        return;
+    }
+    tracing::debug!(call = %call.id, "a call leaves its room for that of another rule");
+    let filter = call.profile().header_filter(services);
+    let mut attributes = call.participant.attributes(services);
+    attributes.retain(|name, value| {
+        !LEFT_BEHIND.contains(&&**name)
+            && !is_chosen_anew(call, name)
+            && !filter.hides_attribute(name, value)
+    });
+    // The next room would begin a new recording, although somebody has paused or stopped this one.
+    let record = services.plane.calls().get(&call.id);
+    let room = record.and_then(|record| call.participant.save_room(&record, services));
+    if room.is_some_and(|room| !room.halted_recordings.is_empty()) {
+        attributes.insert(attribute::RECORDING.into(), "false".into());
+    }
+    call.info.from_headers = attributes.into_iter().collect();
+    RoomParticipant::Absent.succeed(std::mem::take(&mut call.participant), services);
+    call.failover.forget_move();
+    forget_rule(call);
+}
+
+/// Whether the call's new rule decides on an attribute. One that both rules have alike keeps its present value, which a
+/// header field or an application may have set.
+fn is_chosen_anew(call: &LiveCall, name: &str) -> bool {
+    let Some((former, next)) = call.side.rules_of_continuation() else {
+        return false;
+    };
+    is_setting_of_rule(name)
+        || name == attribute::RULE_ID
+        || former.spec.attributes.get(name) != next.spec.attributes.get(name)
+}
+
+/// A hold is the state of a call, although its name looks like that of a setting.
+fn is_setting_of_rule(name: &str) -> bool {
+    name.starts_with(attribute::TANDEM_PREFIX) && name != attribute::HOLD
+}
+
+/// Lets the call ring the phones, and run the script, of its new rule.
+fn forget_rule(call: &mut LiveCall) {
+    if let Some(inbound) = call.side.inbound() {
+        inbound.rule_of_room = None;
+    }
+    call.info.bridge = None;
+    call.hold.forget_announcement();
+    call.script.restart();
+}

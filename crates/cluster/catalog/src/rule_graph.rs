@@ -1,0 +1,351 @@
+//! Keeps the targets `rule:NAME` valid. Each names exactly one rule, follows that rule's new name, and is part of no loop
+//! that a call could run through without an action of its caller.
+//!
+//! A *referrer* is a rule with such a target. [`complete`] sees the events of every command, so that no way to change a
+//! rule can leave a target behind.
+
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
+
+use tandem_model::{
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection,
+    RuleExit, Timestamp, attribute,
+};
+
+use crate::hash_index::{HashIndex, hash_of};
+use crate::object::stamps;
+use crate::route_graph::in_use;
+use crate::{Event, Object, ProjectCatalog, Refusal};
+
+const FIELD: &str = "dispatch_rule.attributes";
+/// The most rules of a loop that its refusal names.
+const MAX_NAMED: usize = 8;
+
+/// Why a call cannot continue at a name. The text tells the user what to do.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum InvalidTarget {
+    /// No rule for inbound calls has the name or the id.
+    #[error("no rule of this project has that name: create that rule first, or correct the name")]
+    Missing,
+    /// Several rules have the name.
+    #[error("several rules would have that name: give them different names, or write an id")]
+    Ambiguous,
+    /// Any caller of the referrer could dial through the target.
+    #[error("a rule that forwards to the dialled number cannot be a target: choose another rule")]
+    ForwardsToDialled,
+}
+
+/// Finds rules by their own names, and by the names in their targets.
+#[derive(Clone, Default, PartialEq, Eq, Debug)]
+pub(crate) struct RuleNames {
+    own: HashIndex<DispatchRuleId>,
+    of_targets: HashIndex<DispatchRuleId>,
+}
+
+impl RuleNames {
+    pub(crate) fn replace(&mut self, before: Option<&DispatchRule>, now: Option<&DispatchRule>) {
+        if let Some(rule) = before {
+            self.change(rule, HashIndex::remove);
+        }
+        if let Some(rule) = now {
+            self.change(rule, HashIndex::insert);
+        }
+    }
+
+    fn change(
+        &mut self,
+        rule: &DispatchRule,
+        change: fn(&mut HashIndex<DispatchRuleId>, u64, &DispatchRuleId),
+    ) {
+        let name = rule.spec.name.trim();
+        if !name.is_empty() {
+            change(&mut self.own, hash_of(&name), &rule.id);
+        }
+        for (_, target) in rule_targets(&rule.spec) {
+            change(&mut self.of_targets, hash_of(&&*target), &rule.id);
+        }
+    }
+}
+
+impl ProjectCatalog {
+    /// The rule at which a call continues for the target `rule:NAME`. An id outranks a name.
+    ///
+    /// # Errors
+    /// [`InvalidTarget`].
+    pub fn target_rule(&self, name: &str) -> Result<&Arc<DispatchRule>, InvalidTarget> {
+        let is_inbound = |rule: &&Arc<DispatchRule>| rule.direction() == RuleDirection::Inbound;
+        let by_id = DispatchRuleId::try_new(name)
+            .ok()
+            .and_then(|id| self.dispatch_rule(&id))
+            .filter(is_inbound);
+        let mut by_name = self
+            .rule_names()
+            .own
+            .get(hash_of(&name))
+            .filter_map(|id| self.dispatch_rule(id))
+            .filter(|rule| rule.spec.name.trim() == name)
+            .filter(is_inbound);
+        let rule = match by_id {
+            Some(rule) => rule,
+            None => {
+                let first = by_name.next().ok_or(InvalidTarget::Missing)?;
+                by_name
+                    .next()
+                    .map_or(Ok(first), |_| Err(InvalidTarget::Ambiguous))?
+            }
+        };
+        if rule.spec.forwards_to_dialled() {
+            return Err(InvalidTarget::ForwardsToDialled);
+        }
+        Ok(rule)
+    }
+
+    /// Whether a stored rule leads to this one. An application may still name a rule to which none does.
+    #[must_use]
+    pub fn is_target(&self, rule: &DispatchRule) -> bool {
+        self.referrers(rule).next().is_some()
+    }
+
+    /// The rules with a target that has the name or the id of this rule.
+    fn referrers<'a>(
+        &'a self,
+        rule: &'a DispatchRule,
+    ) -> impl Iterator<Item = &'a Arc<DispatchRule>> {
+        [rule.spec.name.trim(), rule.id.as_str()]
+            .into_iter()
+            .flat_map(|name| self.rule_names().of_targets.get(hash_of(&name)))
+            .filter_map(|id| self.dispatch_rule(id))
+    }
+}
+
+/// The names after `rule:` in the attributes of a rule, including those in its own TwiML.
+#[must_use]
+pub fn rule_targets(spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
+    let of_policies = spec
+        .exits()
+        .filter_map(|(exit, target)| Some((exit, target.rule()?.into())));
+    // Most documents name no rule, and need not be parsed.
+    let of_twiml = spec
+        .attributes
+        .get(attribute::VOICE_TWIML)
+        .filter(|text| text.contains(Fallback::RULE_PREFIX))
+        .and_then(|text| tandem_twiml::parse(text, None).ok())
+        .into_iter()
+        .flat_map(|document| document.verbs)
+        .filter_map(|verb| Some((RuleExit::Twiml, verb.rule()?.into())));
+    of_policies.chain(of_twiml).collect()
+}
+
+/// Adds the events by which referrers follow a new name, and then checks the targets that the events concern.
+pub(crate) fn complete(
+    before: &ProjectCatalog,
+    events: &mut Vec<Event>,
+    now: Timestamp,
+) -> Result<(), Refusal> {
+    let is_concerned =
+        |rule: &Arc<DispatchRule>| before.is_target(rule) || !rule_targets(&rule.spec).is_empty();
+    let former: Vec<_> = events
+        .iter()
+        .filter_map(|event| before.dispatch_rule(rule_id(event)?))
+        .filter(|rule| before.is_target(rule))
+        .collect();
+    if former.is_empty()
+        && !events
+            .iter()
+            .filter_map(Event::dispatch_rule)
+            .any(is_concerned)
+    {
+        return Ok(());
+    }
+    let mut after = before.assuming(events);
+    for rule in &former {
+        for renamed in follow_name(&after, rule, now) {
+            let event = Event::DispatchRuleUpdated(renamed);
+            after.apply_events(std::slice::from_ref(&event));
+            put(events, event);
+        }
+    }
+    for rule in former {
+        if after.dispatch_rule(&rule.id).is_none() {
+            check_deletion(&after, rule)?;
+        }
+        after
+            .referrers(rule)
+            .try_for_each(|referrer| check_targets(&after, referrer))?;
+    }
+    let changed: Vec<_> = events
+        .iter()
+        .filter_map(|event| after.dispatch_rule(rule_id(event)?))
+        .collect();
+    let mut checked = BTreeSet::new();
+    for rule in &changed {
+        for referrer in [*rule].into_iter().chain(after.referrers(rule)) {
+            if checked.insert(&referrer.id) {
+                check_targets(&after, referrer)?;
+            }
+        }
+    }
+    check_loops(&after, &changed)
+}
+
+fn rule_id(event: &Event) -> Option<&DispatchRuleId> {
+    if let Event::DispatchRuleDeleted(id) = event {
+        return Some(id);
+    }
+    event.dispatch_rule().map(|rule| &rule.id)
+}
+
+/// Replaces the last update of the same rule, so that the requester is shown the rule as it is stored.
+fn put(events: &mut Vec<Event>, update: Event) {
+    match events
+        .iter_mut()
+        .rfind(|event| rule_id(event) == rule_id(&update))
+    {
+        Some(earlier @ Event::DispatchRuleUpdated(_)) => *earlier = update,
+        Some(_) | None => events.push(update),
+    }
+}
+
+/// The referrers of a rule that has been renamed, with its new name. `former` is that rule before the change.
+fn follow_name(
+    after: &ProjectCatalog,
+    former: &DispatchRule,
+    now: Timestamp,
+) -> Vec<Arc<DispatchRule>> {
+    let old = former.spec.name.trim();
+    // A draft may give the old name to another rule on purpose.
+    let is_vacant = after.target_rule(old) == Err(InvalidTarget::Missing);
+    let Some(renamed) = after.dispatch_rule(&former.id).filter(|_| is_vacant) else {
+        return Vec::new();
+    };
+    after
+        .referrers(former)
+        .filter_map(|referrer| {
+            let spec = with_renamed_target(&referrer.spec, old, renamed.target_name());
+            (spec != referrer.spec).then(|| DispatchRule {
+                id: referrer.id.clone(),
+                stamps: stamps(Some(referrer.stamps), now),
+                spec,
+            })
+        })
+        .map(Arc::new)
+        .collect()
+}
+
+fn with_renamed_target(spec: &DispatchRuleSpec, old: &str, new: &str) -> DispatchRuleSpec {
+    let mut attributes = spec.attributes.to_map();
+    for (exit, _) in rule_targets(spec).iter().filter(|(_, name)| &**name == old) {
+        let Some(value) = attributes.get_mut(&*exit.attribute()) else {
+            continue;
+        };
+        *value = if *exit == RuleExit::Twiml {
+            tandem_twiml::rename_rule(value, old, new).into()
+        } else {
+            Fallback::Rule(new.into()).to_string().into()
+        };
+    }
+    let sealed_urls = spec.attributes.sealed_urls().clone();
+    DispatchRuleSpec {
+        attributes: RuleAttributes::from(attributes).with_sealed_urls(sealed_urls),
+        ..spec.clone()
+    }
+}
+
+fn check_deletion(after: &ProjectCatalog, deleted: &DispatchRule) -> Result<(), Refusal> {
+    let is_dangling = |name: &str| {
+        [deleted.spec.name.trim(), deleted.id.as_str()].contains(&name)
+            && after.target_rule(name) == Err(InvalidTarget::Missing)
+    };
+    after
+        .referrers(deleted)
+        .find(|rule| {
+            rule_targets(&rule.spec)
+                .iter()
+                .any(|(_, name)| is_dangling(name))
+        })
+        .map_or(Ok(()), |user| {
+            Err(in_use(&Object::DispatchRule(Arc::clone(user)), &deleted.id))
+        })
+}
+
+fn check_targets(after: &ProjectCatalog, rule: &DispatchRule) -> Result<(), Refusal> {
+    for (exit, name) in rule_targets(&rule.spec) {
+        if let Err(error) = after.target_rule(&name) {
+            let text = format!(
+                "attribute {} of the rule {:?} leads to \"rule:{name:.128}\", but {error}",
+                exit.attribute(),
+                rule.target_name()
+            );
+            return Err(Refusal::invalid(FIELD, text));
+        }
+    }
+    Ok(())
+}
+
+/// A depth-first search, without recursion because a chain may have any length. A new loop runs through a changed rule.
+fn check_loops(after: &ProjectCatalog, changed: &[&Arc<DispatchRule>]) -> Result<(), Refusal> {
+    /// Whether a visited rule is on the present path, at this position.
+    type Visits<'a> = HashMap<&'a DispatchRuleId, Option<usize>>;
+
+    let mut visits = Visits::new();
+    // Each rule of the path, with the exit by which the path leaves it, and the steps that remain to be tried.
+    let mut path: Vec<(&DispatchRule, RuleExit, Vec<_>)> = Vec::new();
+    let mut starts = changed.iter().map(|rule| &***rule);
+    loop {
+        let next = match path.last_mut() {
+            None => starts.next(),
+            Some((rule, taken, remaining)) => {
+                let Some((exit, next)) = remaining.pop() else {
+                    visits.insert(&rule.id, None);
+                    path.pop();
+                    continue;
+                };
+                *taken = exit;
+                Some(next)
+            }
+        };
+        let Some(next) = next else { return Ok(()) };
+        match visits.get(&next.id) {
+            Some(Some(position)) => {
+                let steps = path[*position..]
+                    .iter()
+                    .map(|(rule, exit, _)| (*rule, *exit));
+                return Err(loop_refusal(steps, next));
+            }
+            Some(None) => {}
+            None => {
+                visits.insert(&next.id, Some(path.len()));
+                path.push((next, RuleExit::Forward, automatic_steps(after, next)));
+            }
+        }
+    }
+}
+
+/// The rules that a call reaches from this one while its caller does nothing. Keys and PINs are actions of the caller.
+fn automatic_steps<'a>(
+    catalog: &'a ProjectCatalog,
+    rule: &DispatchRule,
+) -> Vec<(RuleExit, &'a DispatchRule)> {
+    rule_targets(&rule.spec)
+        .into_iter()
+        .filter(|(exit, _)| !matches!(exit, RuleExit::Key(_)))
+        .filter_map(|(exit, name)| Some((exit, &**catalog.target_rule(&name).ok()?)))
+        .filter(|(_, next)| next.spec.pin.is_none())
+        .collect()
+}
+
+fn loop_refusal<'a>(
+    steps: impl Iterator<Item = (&'a DispatchRule, RuleExit)>,
+    first: &DispatchRule,
+) -> Refusal {
+    let steps: Vec<_> = steps
+        .take(MAX_NAMED)
+        .map(|(rule, exit)| format!("{:?} by {}", rule.target_name(), exit.attribute()))
+        .collect();
+    let text = format!(
+        "a call would run in a loop without any action of its caller, from {}, back to {:?}: give one of these attributes another target",
+        steps.join(", to "),
+        first.target_name()
+    );
+    Refusal::invalid(FIELD, text)
+}
