@@ -7,10 +7,11 @@ use std::sync::Arc;
 use sha2::{Digest, Sha256};
 use tandem_catalog::{
     Actor, ClusterCatalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
-    ProjectCommand, ProjectEvent, RoutingRuleUpdate, decide,
+    ProjectCommand, ProjectEvent, RoutingRuleUpdate, events_of_command, rule_targets,
 };
 use tandem_model::{
-    Account, AccountSpec, Auth, EventId, RuleDirection, SealedPin, WebhookId, WebhookSpec,
+    Account, AccountSpec, Auth, DispatchRule, EventId, RuleDirection, SealedPin, WebhookId,
+    WebhookSpec,
 };
 
 use crate::Vault;
@@ -176,8 +177,8 @@ fn is_routing_rule(event: &Event, direction: RuleDirection, wanted: &RoutingRule
     })
 }
 
-/// Whether the draft wants each object as the envelope left it. The draft of a repeated request is made from the catalog
-/// after that envelope, so it has no deletions any more, and may be empty.
+/// Whether the draft wants each object as the envelope left it. Deletions are not compared, because a draft that was made
+/// from the catalog after that envelope has none any more, and may be empty.
 fn is_drafted(vault: &Vault, draft: &Draft, recorded: &Envelope) -> bool {
     let wanted: HashMap<_, _> = draft.put.iter().map(|one| (one.id(), one)).collect();
     let is_wanted = |event: &Event| {
@@ -187,10 +188,19 @@ fn is_drafted(vault: &Vault, draft: &Draft, recorded: &Envelope) -> bool {
                 take_secret(vault, &mut wanted) == take_secret(vault, &mut recorded)
                     && wanted.same_settings(&recorded)
             }
+            (None, Some(Object::DispatchRule(rule))) => leads_to_drafted_rule(&rule, draft),
             (wanted, recorded) => wanted.is_none() && recorded.is_none(),
         }
     };
     wanted.is_empty() || recorded.events.iter().all(is_wanted)
+}
+
+/// Such a rule changes with the name of its target, although the draft does not have it.
+fn leads_to_drafted_rule(rule: &DispatchRule, draft: &Draft) -> bool {
+    let targets = rule_targets(&rule.spec);
+    draft.put.iter().any(|object| {
+        matches!(object, Object::DispatchRule(drafted) if targets.iter().any(|(_, name)| &**name == drafted.target_name()))
+    })
 }
 
 /// Removes and opens an object's password or PIN.
@@ -252,12 +262,12 @@ fn is_equal(vault: &Vault, create: &Command, options: Options, event: &Event) ->
     };
     // Deciding the command gives the object in the form in which it is stored. The catalog is empty, because in the
     // real one the object would conflict with its recorded self.
-    let Ok(envelope) = decide(&ClusterCatalog::default(), create, facts) else {
+    let Ok(events) = events_of_command(&ClusterCatalog::default(), create, &facts) else {
         // For example, the command keeps the old password, which the empty catalog does not have. Nothing can be
         // compared.
         return true;
     };
-    let Some(made) = envelope.events.first() else {
+    let Some(made) = events.first() else {
         return true;
     };
     if let (Some(made), Some(recorded)) = (made.inbound_trunk(), event.inbound_trunk()) {

@@ -54,6 +54,7 @@ mod records;
 mod refused_networks;
 mod registrar;
 mod rejections;
+mod repeats;
 mod residency;
 mod restarts;
 mod ringback;

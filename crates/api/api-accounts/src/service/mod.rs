@@ -16,7 +16,7 @@ use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{Command, Event, texts};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Account, AccountId};
+use tandem_model::Account;
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_wire::admin as wire;
 use tandem_wire::admin::update_sip_account_request::Action;
@@ -67,7 +67,9 @@ impl AccountService {
         request: wire::UpdateSipAccountRequest,
     ) -> Outcome<wire::SipAccountInfo> {
         context.caller.check(Grant::SipAdmin)?;
-        let stored = self.named_account(&request.sip_account_id)?;
+        let stored = self
+            .account_to_change(context, &request.sip_account_id)
+            .await?;
         let id = stored.id.clone();
         let reader = self.secrets.reader();
         let command = match request.action {
@@ -140,24 +142,25 @@ impl AccountService {
         request: wire::DeleteSipAccountRequest,
     ) -> Outcome<wire::SipAccountInfo> {
         context.caller.check(Grant::SipAdmin)?;
-        let missing = match self.named_account(&request.sip_account_id) {
-            Ok(stored) => {
-                let command = Command::DeleteAccount(stored.id.clone());
-                return self.write_account(context, command, Some(stored)).await;
-            }
-            Err(missing) => missing,
-        };
-        // The request may be a repeat, which the log answers with its first result.
-        let id = AccountId::try_new(&request.sip_account_id).map_err(|_| missing)?;
-        let receipt = self
-            .commands
-            .execute(context, Command::DeleteAccount(id))
+        let stored = self
+            .account_to_change(context, &request.sip_account_id)
             .await?;
-        let message = wire::SipAccountInfo {
-            sip_account_id: request.sip_account_id,
-            ..wire::SipAccountInfo::default()
-        };
-        Ok(Answer::at(receipt.revision, message))
+        let command = Command::DeleteAccount(stored.id.clone());
+        self.write_account(context, command, Some(stored)).await
+    }
+
+    /// Like [`Self::named_account`], but the repeat of a write finds the account of its first attempt.
+    async fn account_to_change(
+        &self,
+        context: &Context,
+        name: &str,
+    ) -> Result<Arc<Account>, ApiError> {
+        let before = self.commands.catalog_before(context).await?;
+        match before.accounts().named(name) {
+            Some(account) => Ok(Arc::clone(account)),
+            // Another request with a used key may name a newer account. The log then says that the key is used.
+            None => self.named_account(name),
+        }
     }
 
     /// The account with this id, user or number.

@@ -4,6 +4,7 @@
 //! write. The Raft leader *decides* a write: it records or refuses it.
 
 mod destinations;
+mod repeats;
 pub mod targets;
 
 use std::sync::Arc;

@@ -64,8 +64,8 @@ impl ProjectService {
         } else {
             ApiKeyForm::LiveKit
         };
-        let settings =
-            from_wire::update(request.settings.unwrap_or_default(), &self.plane.catalog())?;
+        let operator = self.commands.catalog_before(context).await?;
+        let settings = from_wire::update(request.settings.unwrap_or_default(), &operator)?;
         let drawn = StoredKeys::new_secret(form);
         let sealed = self.plane.vault().seal_api_secret(&drawn, Role::Editor);
         let receipt = self
@@ -101,9 +101,9 @@ impl ProjectService {
         request: wire::UpdateProjectRequest,
     ) -> Outcome<wire::Project> {
         self.check_operator(context)?;
-        let id = self.id_of(&request.id)?;
-        let update =
-            from_wire::update(request.settings.unwrap_or_default(), &self.plane.catalog())?;
+        let id = self.id_to_change(context, &request.id).await?;
+        let operator = self.commands.catalog_before(context).await?;
+        let update = from_wire::update(request.settings.unwrap_or_default(), &operator)?;
         let receipt = self
             .execute(context, ProjectCommand::Update(id, Box::new(update)))
             .await?;
@@ -248,6 +248,14 @@ impl ProjectService {
         let own = self.plane.project();
         let cluster = self.plane.cluster_catalog();
         project_name::resolve(cluster.projects(), text, |id| own.is_default() || id == own)
+    }
+
+    /// Like [`Self::id_of`], but the repeat of a write finds the project of its first attempt.
+    async fn id_to_change(&self, context: &Context, text: &str) -> Result<ProjectId, ApiError> {
+        match self.commands.project_before(context).await? {
+            Some(project) if &*project.spec.name == text => Ok(project.id),
+            Some(_) | None => self.id_of(text),
+        }
     }
 
     fn visible(&self, id: ProjectId) -> Option<Arc<Project>> {

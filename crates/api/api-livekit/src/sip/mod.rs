@@ -410,7 +410,7 @@ impl SipService {
             rule.direction() == RuleDirection::Inbound
                 && is_after_cursor(request.page.as_ref(), rule.id.as_str())
                 && matches_ids(&request.dispatch_rule_ids, rule.id.as_str())
-                && (trunks.is_empty()
+                && ((trunks.is_empty() && !rule.spec.is_target_only())
                     || request.trunk_ids.is_empty()
                     || trunks
                         .iter()

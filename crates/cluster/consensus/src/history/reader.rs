@@ -12,7 +12,7 @@ use tandem_catalog::{
     Actor, Change, ClusterCatalog, Compaction, Cut, Envelope, Event, Object, ProjectCatalog,
     ProjectEvent, Rotations,
 };
-use tandem_model::{ProjectId, ProjectScope, ProjectState, Revision, Timestamp};
+use tandem_model::{Project, ProjectId, ProjectScope, ProjectState, Revision, Timestamp};
 
 use super::last_versions::LastVersions;
 use super::rows::{Form, RevisionRow, Version};
@@ -338,6 +338,17 @@ impl History {
         Ok(self.catalog.rewound(revision, &changes?))
     }
 
+    /// The settings of a project at a revision; `None` if the project did not exist yet.
+    pub fn project_at(&self, id: ProjectId, revision: Revision) -> Result<Option<Arc<Project>>> {
+        self.check_state_is_kept(revision)?;
+        let key = ObjectKey::from_project(id.to_string().as_bytes());
+        let event = self.versions.event_at(key, revision.0)?;
+        let Some(Event::Project(ProjectEvent::Set(project))) = event else {
+            return Ok(None);
+        };
+        Ok(Some(project))
+    }
+
     /// The last version of each selected object that changed from revision `first` to `last`.
     fn last_versions(
         &self,
@@ -368,11 +379,8 @@ impl History {
     }
 
     fn was_closed_at_cut(&self) -> Result<bool> {
-        let key = ObjectKey::from_project(self.project().to_string().as_bytes());
-        Ok(matches!(
-            self.versions.event_at(key, self.cut.revision.0)?,
-            Some(Event::Project(ProjectEvent::Set(project))) if project.spec.state == ProjectState::Closed
-        ))
+        let project = self.project_at(self.project(), self.cut.revision)?;
+        Ok(project.is_some_and(|project| project.spec.state == ProjectState::Closed))
     }
 
     fn object_at(&self, key: ObjectKey, revision: u64) -> Result<Option<Object>> {

@@ -327,7 +327,7 @@ fn policy_test(pin: PinInput) -> PolicyTest {
         pin,
         is_authenticated: true,
         is_private: false,
-        at: Some(tandem_model::Timestamp { unix_nanos: 7 }),
+        at: Some(Timestamp { unix_nanos: 7 }),
         keys: "1".into(),
         expect: Expectation {
             verdict: "enter".into(),

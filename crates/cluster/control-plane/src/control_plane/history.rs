@@ -3,10 +3,10 @@
 use std::io;
 use std::sync::Arc;
 
-use tandem_catalog::{Cut, Envelope, ProjectCatalog};
+use tandem_catalog::{Cut, Envelope, Event, ProjectCatalog, ProjectEvent};
 use tandem_consensus::history::History;
 use tandem_consensus::{Backup, JournalError};
-use tandem_model::{EventId, ProjectScope, Revision};
+use tandem_model::{EventId, Project, ProjectScope, Revision};
 use tandem_tasks::run_blocking;
 
 use super::ControlPlane;
@@ -53,6 +53,35 @@ impl ControlPlane {
             Some(revision) => self.catalog_at(Revision(revision.0 - 1)).await,
             None => Ok(latest),
         }
+    }
+
+    /// The project that a recorded write has changed, as it was before that write. `None` for any other write.
+    ///
+    /// # Errors
+    /// As [`Self::read_history`].
+    pub async fn project_before(
+        &self,
+        event_id: Option<&EventId>,
+    ) -> Result<Option<Arc<Project>>, JournalError> {
+        let Some(revision) = event_id.and_then(|id| self.recorded_at(id)) else {
+            return Ok(None);
+        };
+        let recorded = self.history(revision, 1).await?;
+        let event = recorded
+            .first()
+            .and_then(|(_, envelope)| envelope.events.first());
+        let Some(Event::Project(ProjectEvent::Set(project))) = event else {
+            return Ok(None);
+        };
+        let id = project.id;
+        self.read_history(move |history| history.project_at(id, Revision(revision.0 - 1)))
+            .await
+    }
+
+    /// The revision of an event that this node has applied. Only the newest events are known.
+    #[must_use]
+    pub fn recorded_at(&self, event_id: &EventId) -> Option<Revision> {
+        self.consensus().recorded_at(event_id)
     }
 
     /// The catalog with the objects of a revision. Its PIN tags are those of the vault key in use.
