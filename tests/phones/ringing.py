@@ -762,6 +762,47 @@ def test_transfer_by_api():
     second.gets("BYE")
 
 
+def test_hang_up_during_transfer_to_an_account():
+    ann, bob = phones(2)
+    number = group([ann])
+    call = outside_call(number)
+    ann.rings().answer()
+    call.ends_with(200)
+    transfer = background.submit(api, "SIP/TransferSIPParticipant", {
+        "room_name": number, "participant_identity": "sip_+49302000", "transfer_to": bob.user})
+    ringing = bob.rings()
+    call.hang_up()
+    ringing.cancelled()
+    assert (transfer.result()["status"], transfer.result()["reason"]) == ("STS_TRANSFER_FAILED", "STR_CALL_ENDED")
+
+
+def test_transfer_to_an_account_has_the_fields_of_its_uri():
+    ann, bob = phones(2)
+    number = group([ann])
+    call = outside_call(number)
+    ann.rings().answer()
+    call.ends_with(200)
+    request = {"room_name": number, "participant_identity": "sip_+49302000"}
+    assert "404" in str(background.submit(api, "SIP/TransferSIPParticipant", {**request, "transfer_to": "sip:nobody@accounts"}).exception())
+    background.submit(api, "SIP/TransferSIPParticipant", {**request, "transfer_to": f"sip:{bob.user}@accounts?X-Result=solved"})
+    assert bob.rings().answer(486).invite["X-Result"] == "solved"
+    call.hang_up()
+
+
+def test_passed_fields_of_a_bye_reach_the_record():
+    ann, = phones(1)
+    number = rule({"tandem.ring.accounts": ann.user, "tandem.headers.pass": "X-Case"})
+    for ends_first in "caller", "callee":
+        call = DeskPhone("+49302000", gateways[0], PROVIDER_HOST).dialog_to(number).send("INVITE", {"X-Case": "4711"})
+        answered = ann.rings().answer()
+        call.ends_with(200)
+        ending, other = (call, answered) if ends_first == "caller" else (answered, call)
+        ending.send("BYE", {"X-Case": "solved", "X-Other": "unasked"}).ends_with(200)
+        other.gets("BYE")
+        record = until(lambda: next((one for one in api("Admin/ListCalls", {"which": "ended"})["calls"] if one["sip_call_id"] == ending.call_id), None))
+        assert {name: value for name, value in record["attributes"].items() if ".bye." in name} == {"sip.bye.x-case": "solved"}, record
+
+
 def emergency_calls(step):
     return sum(client.metric(f'tandem_emergency_calls_total{{step="{step}"}}') or 0 for client in clients)
 
@@ -809,6 +850,28 @@ def test_early_media():
         assert (final.status, final.body) == (status, early.body if status == 200 else ""), final
     ringing.hang_up()
     call.gets("BYE")
+
+
+def test_early_media_replaces_the_ringback_of_a_wait():
+    server, trunk = provider()
+    number = rule({"tandem.wait.timeout": "1s", "tandem.wait.fallback": "number:+49301234567", "tandem.wait.trunk": trunk})
+    carrier = DeskPhone("+49302000", gateways[0], PROVIDER_HOST)
+    ear, voice = with_audio(carrier, PROVIDER_HOST), with_audio(server, PROVIDER_HOST)
+    call, ringing = carrier.dialog_to(number).send("INVITE"), server.rings().answer(183)
+    call.gets(183)
+    until(lambda: voice.speak(ringing.invite) or ear.heard() == {"tone"})
+    call.send("CANCEL").ends_with(487)
+    ringing.cancelled()
+
+
+def test_pbx_dials_the_number_in_its_request_uri():
+    server, trunk = provider()
+    inbound = write("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": ["+4941*"], "allowed_addresses": [PROVIDER_HOST]}})["sip_trunk_id"]
+    write("SIP/CreateSIPDispatchRule", {"dispatch_rule": {"trunk_ids": [inbound], "rule": {"dispatchRuleIndividual": {}},
+                                                          "attributes": {"tandem.route.forward": "number:dialled", "tandem.route.trunk": trunk}}})
+    call = DeskPhone("101", gateways[0], PROVIDER_HOST).dialog_to("+49411234567")
+    call.uri = call.uri.replace("1234567", "7654321")
+    assert refused_invite(server, call.send("INVITE")).uri.startswith("sip:+49417654321@")
 
 
 def test_ringback_after_early_media_without_audio():

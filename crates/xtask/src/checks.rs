@@ -21,6 +21,7 @@ const WALKTHROUGH_PAGES: &[&str] = &[
     "docs/tutorials/",
     "docs/recipes/",
     "docs/event-sourcing.md",
+    "docs/calls/call-flows.md",
 ];
 /// Nextest's filter that leaves out the tests that the step `tidy` has run already.
 const NOT_TIDY: &str = "not package(=tandem-tidy)";

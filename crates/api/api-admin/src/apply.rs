@@ -61,7 +61,11 @@ impl DraftService {
         let mut context = context.with_comment(&request.comment)?;
         let expected = request.expected_revision.map(Revision);
         context.expected_revision = expected.or(context.expected_revision);
-        let catalog = self.plane.catalog();
+        let catalog = if request.dry_run {
+            self.plane.catalog()
+        } else {
+            self.commands.catalog_before(&context).await?
+        };
         self.check_expected(&context, &catalog)?;
         let base = Arc::clone(&catalog);
         let message = request.draft.unwrap_or_default();
@@ -75,7 +79,7 @@ impl DraftService {
                 })
         });
         let (mut draft, plan, warnings) = planned.await??;
-        let drafted = draft.put.len();
+        let mut unchanged: HashSet<_> = draft.put.iter().map(Object::id).collect();
         // A rule that is not in the draft has no position there, so its warning is a header. Pruning leaves no such rule.
         if draft.delete.is_empty() {
             context.warnings.add(&self.warnings.about_dependents(
@@ -116,7 +120,10 @@ impl DraftService {
                 .await?;
             (receipt.revision, receipt.envelope.events.clone())
         };
-        let unchanged = drafted.saturating_sub(events.iter().filter_map(Event::object).count());
+        // Not every event is about a drafted object: other rules follow the new name of their target.
+        for id in events.iter().filter_map(Event::object_id) {
+            unchanged.remove(&id);
+        }
         let changes = on_blocking_thread(self, move |this| {
             let changes = events
                 .iter()
@@ -127,7 +134,7 @@ impl DraftService {
         let message = wire::ApplyResponse {
             recorded: !request.dry_run && !changes.is_empty(),
             changes,
-            unchanged: u32::try_from(unchanged).unwrap_or(u32::MAX),
+            unchanged: u32::try_from(unchanged.len()).unwrap_or(u32::MAX),
             revision: revision.0,
             warnings,
         };
@@ -179,7 +186,7 @@ fn change_of(vault: &Vault, before: &ProjectCatalog, event: &Event) -> Option<wi
     let id = event.object_id()?;
     let after = event.object();
     change(vault, before.object(&id).as_ref(), after.as_ref()).or_else(|| {
-        // The request is a repeat, so `before` already contains the event, and the former values are gone.
+        // The request is a repeat, and `before` already has the result of the event, so the former values are unknown.
         let action = match after.clone().map(Event::created) {
             Some(created) if created == *event => "create",
             Some(_) => "update",

@@ -32,6 +32,7 @@ mod trust_to_wire;
 mod usage;
 mod vault;
 mod watch;
+mod ways_to_wire;
 mod webhooks;
 
 pub use call_stream::{CallStream, CallStreams};

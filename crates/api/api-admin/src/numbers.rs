@@ -7,13 +7,15 @@ use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_control_plane::ControlPlane;
-use tandem_dispatch::BuiltInRule;
 use tandem_dispatch::directory::{NumberDirectory, NumberEntry};
+use tandem_dispatch::{BuiltInRule, RuleLinks};
 use tandem_model::{
     AllowedAddress, CallerPattern, DestinationKind, DispatchRule, DispatchRuleSpec, NumberBlock,
     PhoneNumber, RuleDestination, TrunkId, normalize,
 };
 use tandem_wire::admin as wire;
+
+use crate::ways_to_wire;
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 1_000,
@@ -23,8 +25,6 @@ const PAGE_SIZE: PageSize = PageSize {
 const MAX_SORTED_RULES: usize = 200_000;
 /// The most rules of one item.
 const MAX_SHOWN_RULES: usize = 20;
-/// The most characters of a target. A TwiML document would be repeated for each number.
-const MAX_TARGET_LEN: usize = 200;
 /// The most callers or addresses that a condition names.
 const MAX_SHOWN_VALUES: usize = 3;
 
@@ -157,17 +157,14 @@ fn number_rule(rule: &DispatchRule, number: &str, catalog: &ProjectCatalog) -> w
         Some(account) => RuleDestination::new(DestinationKind::Phone, &*account.spec.user),
         None => RuleDestination::from_rule(&rule.spec),
     };
+    let mut links = RuleLinks::from_rule(catalog, rule);
     wire::NumberRule {
         rule_id: rule.id.to_string(),
         rule_name: rule.spec.name.to_string(),
-        destination: Some(wire::RuleDestination {
-            kind: destination.kind().name().to_owned(),
-            target: destination.target().chars().take(MAX_TARGET_LEN).collect(),
-            callback_url: rule.spec.callback_url().unwrap_or_default().to_owned(),
-        }),
+        destination: Some(ways_to_wire::destination(&destination, Some(rule))),
         condition: condition(&rule.spec),
-        links: Vec::new(),
-        has_more_links: false,
+        links: ways_to_wire::first_links(&mut links, tandem_telemetry::now()),
+        has_more_links: links.next().is_some(),
     }
 }
 

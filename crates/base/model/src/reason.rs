@@ -224,7 +224,7 @@ reasons! {
     /// An audio track of the room has end-to-end encryption.
     EncryptedAudio = "encrypted-audio", Application, "A participant published audio with end-to-end encryption, which a phone cannot hear.", "Turn off end-to-end encryption for participants that talk to phones.";
     /// The caller waited for the rule's `tandem.wait.timeout`.
-    WaitTimeout = "wait-timeout", Application, "No agent or person joined the caller within the rule's tandem.wait.timeout.", "Add workers, raise the timeout, or set tandem.wait.fallback.";
+    WaitTimeout = "wait-timeout", Application, "No agent or person joined the caller within the rule's tandem.wait.timeout.", "Add workers or phones, or raise the timeout. Without tandem.wait.fallback, the call ends then.";
     /// The rule's fallback could not be reached.
     FallbackFailed = "fallback-failed", Carrier, "The rule's fallback could not be reached.", "Check the trunk and the record of the call to the fallback number, or the limit of the fallback room.";
     /// The rule names a sound that the gateway does not have.
@@ -377,7 +377,7 @@ reasons! {
     UnknownTarget = "unknown-target", Application, "The call was sent on to a rule that does not exist, shares its name with another, or forwards to the dialled number.", "Write the name or the id of one of the project's rules after rule:. Only an inbound call can continue at a rule.";
     /// The call has taken too many exits.
     TooManyRules = "too-many-rules", Application, "The call has continued at more than 32 targets.", "Look for a loop among the rules in the call's record, such as two applications that send the call to each other.";
-    /// A menu has asked in vain.
+    /// The caller has chosen nothing in a menu.
     NoMenuChoice = "no-menu-choice", Caller, "The caller has pressed no key of the menu, which has asked three times.", "Set tandem.menu.otherwise to keep such callers, and check that the peer sends telephone-event.";
 }
 

@@ -35,13 +35,13 @@ pub enum RuleExit {
 /// One step of a call from a rule to its target.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RuleHop {
-    /// When the call has left.
+    /// The time at which the call left.
     pub time: Timestamp,
-    /// The rule that it has left.
+    /// The rule that it left.
     pub rule: DispatchRuleId,
     /// The name of that rule at the time.
     pub rule_name: Box<str>,
-    /// Why it has left.
+    /// Why it left.
     pub exit: RuleExit,
     /// The target in the form `rule:night`. A phone number is left out, so that no record has to forget it.
     pub target: Box<str>,
@@ -68,7 +68,7 @@ impl RuleExit {
         })
     }
 
-    /// Why the call has left, as a clause for explanations.
+    /// Why the call leaves, as a clause for explanations.
     #[must_use]
     pub fn cause(self) -> String {
         match self {
@@ -216,7 +216,7 @@ impl DispatchRuleSpec {
     }
 
     /// The settings for a call that has passed the PIN, the hours, the callback and the menu of this rule, and now gets
-    /// this target as its destination. The wait policy still applies.
+    /// this target as its destination. The wait policy still applies, except in a room that is the target.
     #[must_use]
     pub fn with_destination(&self, target: &Fallback) -> Self {
         let destination = RuleDestination::from_target(target);
@@ -225,9 +225,13 @@ impl DispatchRuleSpec {
         attributes.retain(|name, value| {
             let is_passed = name.starts_with(attribute::HOURS_PREFIX)
                 || [attribute::ROUTE_URL, attribute::ROUTE_TIMEOUT].contains(&&**name);
-            !is_passed && !value.is_empty()
+            // The caller is meant to stay in that room, even if it is empty.
+            let ends_wait =
+                matches!(target, Fallback::Room(_)) && name.starts_with(attribute::WAIT_PREFIX);
+            !is_passed && !ends_wait && !value.is_empty()
         });
-        let sealed_urls = self.attributes.sealed_urls().clone();
+        let mut sealed_urls = self.attributes.sealed_urls().clone();
+        sealed_urls.retain(|url, _| attributes.contains_key(url.name()));
         let mut spec = Self {
             pin: None,
             attributes: RuleAttributes::from(attributes).with_sealed_urls(sealed_urls),
@@ -239,6 +243,11 @@ impl DispatchRuleSpec {
         if let Fallback::Room(room_name) = target {
             let room_name = room_name.clone();
             spec.kind = RuleKind::Direct { room_name };
+        } else if spec.kind.is_shared() {
+            // The callers of an agent or a phone expect that no other caller hears them.
+            spec.kind = RuleKind::Random {
+                room_prefix: "call".into(),
+            };
         }
         spec
     }

@@ -20,11 +20,13 @@ pub enum UrlAttribute {
     VoiceStatus,
     /// TwiML in the rule itself.
     Twiml,
+    /// The file that a menu plays. A prompt that is a text stays as it is.
+    MenuPrompt,
 }
 
 impl UrlAttribute {
     /// All of them.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::Route,
         Self::Stream,
         Self::StreamStatus,
@@ -32,6 +34,7 @@ impl UrlAttribute {
         Self::VoiceFallback,
         Self::VoiceStatus,
         Self::Twiml,
+        Self::MenuPrompt,
     ];
 
     /// The name among a rule's attributes.
@@ -45,6 +48,7 @@ impl UrlAttribute {
             Self::VoiceFallback => attribute::VOICE_FALLBACK_URL,
             Self::VoiceStatus => attribute::VOICE_STATUS_URL,
             Self::Twiml => attribute::VOICE_TWIML,
+            Self::MenuPrompt => attribute::MENU_PROMPT,
         }
     }
 

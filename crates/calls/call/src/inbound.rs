@@ -210,25 +210,26 @@ impl InboundCall {
         self.rings_again = true;
     }
 
-    /// When the caller has begun to wait for phones that ring again and again. `None` for any other call, and once they
-    /// have stopped.
+    /// Whether the caller waits for the callees of its rule, which ring or will ring again.
     #[must_use]
-    pub fn ringing_since(&self) -> Option<Instant> {
-        match self.callees {
-            Callees::Resumed(since) => Some(since),
-            Callees::Ringing { .. } | Callees::PausingUntil(_) if self.rings_again => {
-                self.wait.timed_since()
-            }
-            Callees::None | Callees::Due | Callees::Ringing { .. } | Callees::PausingUntil(_) => {
-                None
-            }
-        }
+    pub fn awaits_callees(&self) -> bool {
+        !matches!(self.callees, Callees::None | Callees::Due)
     }
 
-    /// Goes on with [`Self::ringing_since`] of another process. Call it before the call enters its room.
-    pub fn resume_ringing(&mut self, since: Instant) {
+    /// The start of a wait whose timeout runs.
+    #[must_use]
+    pub fn waiting_since(&self) -> Option<Instant> {
+        let Callees::Resumed(since) = self.callees else {
+            return self.wait.timed_since();
+        };
+        Some(since)
+    }
+
+    /// Lets the callees ring again for a caller that [awaited them](Self::awaits_callees) at another process, and has
+    /// waited `since` then. `repeats` as after [`Self::repeat_callees`]. Call it before the call enters its room.
+    pub fn resume_callees(&mut self, since: Instant, repeats: bool) {
         self.callees = Callees::Resumed(since);
-        self.rings_again = true;
+        self.rings_again = repeats;
     }
 
     /// Handles an event. Does nothing once the call is over.
@@ -470,17 +471,19 @@ impl InboundCall {
     }
 
     /// Phones that have rung again and again make way for the fallback. Others ring on until their own timeout.
-    fn fall_back(&mut self) {
+    fn fall_back(&mut self, now: Instant) {
         if std::mem::take(&mut self.rings_again) {
             self.callees = Callees::None;
             self.outputs.push_back(Output::StopCallees);
+            // If the fallback fails too, nothing is left that could take the call.
+            self.wait.limit(self.config.ringing_timeout, now);
         }
         self.outputs.push_back(Output::FallBack);
     }
 
     fn on_bot_failed(&mut self, reason: ReasonCode, now: Instant) {
         if self.wait.take_fallback(now) {
-            self.fall_back();
+            self.fall_back(now);
         } else {
             self.end(480, reason);
         }
@@ -506,7 +509,7 @@ impl InboundCall {
             return;
         }
         match self.wait.handle_timeout(now) {
-            Some(WaitTimeout::FallBack) => self.fall_back(),
+            Some(WaitTimeout::FallBack) => self.fall_back(now),
             Some(WaitTimeout::End) => self.end(480, ReasonCode::WaitTimeout),
             None => {}
         }

@@ -90,6 +90,12 @@ impl Wait {
         true
     }
 
+    /// Ends the wait after this time from now, unless it has another timeout.
+    pub(crate) fn limit(&mut self, timeout: Duration, now: Instant) {
+        self.timeout.get_or_insert(timeout);
+        self.restart(now);
+    }
+
     /// Reports once that the wait has reached its timeout.
     pub(crate) fn handle_timeout(&mut self, now: Instant) -> Option<WaitTimeout> {
         self.deadline().filter(|at| *at <= now)?;

@@ -1,18 +1,28 @@
 //! Finds the rule with which a call goes on after it has left one by a [`RuleExit`](tandem_model::RuleExit).
 //!
-//! Live calls, take-overs and dry runs all use [`next_rule`]. Later steps see only its result, and treat it like a rule
+//! Live calls, failover and dry runs all use [`next_rule`]. Later steps see only its result, and treat it like a rule
 //! that has matched the call.
 
 use std::sync::Arc;
 
 use tandem_catalog::ProjectCatalog;
-use tandem_model::{DispatchRule, Fallback, ReasonCode, RuleAttributes, attribute};
+use tandem_model::{
+    DispatchRule, Fallback, ReasonCode, RoomConfig, RuleAttributes, RuleHop, attribute,
+};
+
+use crate::has_unique_room;
+
+const STATUS_CALLBACK: [&str; 3] = [
+    attribute::VOICE_STATUS_URL,
+    attribute::VOICE_STATUS_METHOD,
+    attribute::VOICE_STATUS_EVENTS,
+];
 
 /// The rule of a call that leaves `former` for `target`.
 ///
 /// Another rule keeps what `former` has decided about the call as a whole: its regions, its hidden number, its recording,
-/// its media and its mapping of headers. It also gets the attributes of `former` that are no settings of Tandem, unless it
-/// has its own. Any other target gives a copy of `former` with that destination.
+/// its media and its mapping of headers. It also gets the status callback of `former`, and its attributes that are no
+/// settings of Tandem, unless it has its own. Any other target gives a copy of `former` with that destination.
 ///
 /// # Errors
 /// [`ReasonCode::UnknownTarget`], or [`ReasonCode::OutsideRegions`] if the two rules have no region in common.
@@ -51,13 +61,68 @@ pub fn next_rule(
     Ok(Arc::new(next))
 }
 
-fn inherit_attributes(own: &mut RuleAttributes, former: &RuleAttributes) {
-    let mut inherited = former.to_map();
-    inherited
-        .retain(|name, _| !name.starts_with(attribute::TANDEM_PREFIX) && !own.contains_key(name));
-    // Most calls inherit none, and their policies need not be parsed again.
-    if !inherited.is_empty() {
-        inherited.extend(own.to_map());
-        *own = RuleAttributes::from(inherited).with_sealed_urls(own.sealed_urls().clone());
+/// The present rule of a call that began at `first`, and has made these hops. Hops that today's rules no longer allow are
+/// skipped, because the call has its room and its verbs already.
+#[must_use]
+pub fn rule_after(
+    catalog: &ProjectCatalog,
+    first: Arc<DispatchRule>,
+    hops: &[RuleHop],
+) -> Arc<DispatchRule> {
+    hops.iter().fold(first, |rule, hop| {
+        let target = match &hop.next_rule {
+            Some(id) => Some(Fallback::Rule(id.as_str().into())),
+            None => rule.spec.target(hop.exit).cloned(),
+        };
+        target
+            .and_then(|target| next_rule(catalog, &rule, &target).ok())
+            .unwrap_or(rule)
+    })
+}
+
+/// Whether the room that `former` has given a call will do for `next`. For the sake of a recording, it need not have the
+/// name and the settings that `next` would give it.
+#[must_use]
+pub fn can_share_room(former: &DispatchRule, next: &DispatchRule, is_recorded: bool) -> bool {
+    let is_private = has_unique_room(former) && has_unique_room(next);
+    // The name of the room and the caller's identity may have the number, and the room may be in any of the former regions.
+    let is_allowed = former.spec.hide_phone_number == next.spec.hide_phone_number
+        && former.residency() == next.residency();
+    let is_alike =
+        || former.spec.kind == next.spec.kind && room_settings(former) == room_settings(next);
+    is_private && is_allowed && (is_recorded || is_alike())
+}
+
+/// The settings of a rule's room, without its agents.
+fn room_settings(rule: &DispatchRule) -> RoomConfig {
+    RoomConfig {
+        agents: Vec::new(),
+        ..rule
+            .spec
+            .room
+            .config
+            .as_deref()
+            .cloned()
+            .unwrap_or_default()
     }
+}
+
+fn inherit_attributes(own: &mut RuleAttributes, former: &RuleAttributes) {
+    // An application that has sent its call on is still told the end.
+    let inherits_status = !own.contains_key(attribute::VOICE_STATUS_URL);
+    let is_inherited = |name: &str| {
+        !name.starts_with(attribute::TANDEM_PREFIX)
+            || (inherits_status && STATUS_CALLBACK.contains(&name))
+    };
+    let mut inherited = former.to_map();
+    inherited.retain(|name, _| is_inherited(name) && !own.contains_key(name));
+    // Most calls inherit none, and their policies need not be parsed again.
+    if inherited.is_empty() {
+        return;
+    }
+    let mut sealed_urls = former.sealed_urls().clone();
+    sealed_urls.retain(|url, _| inherited.contains_key(url.name()));
+    sealed_urls.extend(own.sealed_urls().clone());
+    inherited.extend(own.to_map());
+    *own = RuleAttributes::from(inherited).with_sealed_urls(sealed_urls);
 }

@@ -103,13 +103,7 @@ pub fn entry(
         trunk.map_or("", |trunk| trunk.id.as_str()),
     );
     set(attribute::RULE_ID, rule.id.as_str());
-    let trunk_options = trunk.and_then(|trunk| trunk.spec.options.as_ref());
-    if spec
-        .options
-        .as_ref()
-        .is_some_and(|options| options.recording)
-        || trunk_options.is_some_and(|options| options.recording)
-    {
+    if asks_for_recording(rule, trunk) {
         set(attribute::RECORDING, "true");
     }
     if !is_hidden {
@@ -124,6 +118,14 @@ pub fn entry(
         metadata: spec.metadata.clone(),
         attributes,
     })
+}
+
+/// Whether the options of a call's rule, or those of its trunk, turn its recording on.
+pub(crate) fn asks_for_recording(rule: &DispatchRule, trunk: Option<&InboundTrunk>) -> bool {
+    let of_rule = rule.spec.options.as_ref();
+    let of_trunk = trunk.and_then(|trunk| trunk.spec.options.as_ref());
+    of_rule.is_some_and(|options| options.recording)
+        || of_trunk.is_some_and(|options| options.recording)
 }
 
 /// The room of a call that a rule took. The name ends in the random `suffix` if [`has_unique_room`] says so. It also

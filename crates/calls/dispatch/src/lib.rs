@@ -5,7 +5,7 @@
 //! event updates the index in place. [`entry`] gives a matched call its room, identity and attributes. [`placement`]
 //! chooses the gateway of an outbound call, [`residency`] finds the regions that a call never leaves, and [`parts`] says
 //! where its other parts would be. `tandem-catalog` validates trunks and rules before they are stored.
-//! [`Routing`] plays calls that are not live, for [`explain`] and [`policy_tests`].
+//! [`Routing`] plays calls that are not live along their whole [`Way`], for [`explain`] and [`policy_tests`].
 //! Read [`Attempt`] and [`Decision`] first; `NOTES.md` lists the differences from LiveKit with their reasons.
 
 mod asserted;
@@ -26,6 +26,7 @@ mod headers;
 mod invite;
 mod key;
 mod line_groups;
+mod links;
 mod listed_networks;
 mod map;
 mod matcher;
@@ -48,6 +49,7 @@ mod trie;
 mod trunk_entry;
 mod trunk_index;
 mod trunkless;
+mod way;
 
 pub use asserted::{asserted_attributes, display_name};
 pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
@@ -55,12 +57,13 @@ pub use built_in::BuiltInRule;
 pub use candidate::precedence;
 pub use circuit_breaker::{AttemptOutcome, CircuitBreaker};
 pub use considered::{Considered, MAX_CONSIDERED, Outcome};
-pub use continuation::next_rule;
+pub use continuation::{can_share_room, next_rule, rule_after};
 pub use entry::{Entry, account_attributes, entry, has_unique_room, merged_media, room_name};
 pub use formats::HeaderField;
 pub use headers::{header_attributes, header_rules};
 pub use invite::{Invite, RequestUris};
 pub use line_groups::LineGroups;
+pub use links::{RuleLink, RuleLinks};
 pub use matcher::{CallNumbers, Matcher};
 pub use options::takes_calls;
 pub use privacy::{HiddenParty, PseudonymKey, asks_for_privacy};
@@ -68,3 +71,4 @@ pub use projects::{ClusterRouting, Recipient};
 pub use routing::{Routed, Routing};
 pub use tandem_model::PinInput;
 pub use trunkless::CallsWithoutTrunk;
+pub use way::{CallTime, Way, WayInput};

@@ -39,7 +39,8 @@ pub(crate) fn rule_rejection(rule: &DispatchRule, caller: Caller<'_>) -> Option<
     rejection(caller, allowed_addresses, allowed_callers)
 }
 
-/// Whether a rule can take calls and belongs in the index. Rules for outbound calls and idle rules cannot.
+/// Whether a rule can take calls and belongs in the index. Rules for outbound calls, idle rules and those that are only
+/// targets cannot.
 #[must_use]
 pub fn takes_calls(rule: &DispatchRule) -> bool {
     CallScope::from_rule(&rule.spec).is_some()

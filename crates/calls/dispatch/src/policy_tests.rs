@@ -2,16 +2,16 @@
 //! inbound call, stored with the routing that it must get.
 
 use tandem_catalog::{Event, ProjectCatalog, Refusal};
-use tandem_model::{Expectation, PolicyTest, matches_pattern};
+use tandem_model::{Expectation, Fallback, PolicyTest, matches_pattern};
 
 use crate::explain::label;
-use crate::{Attempt, Routed, Routing};
+use crate::{Attempt, CallTime, Routed, Routing, Way, WayInput};
 
 /// The maximum number of failed tests that a refusal describes.
 const MAX_DESCRIBED: usize = 5;
 
 /// The verdicts that a test can expect.
-pub const VERDICTS: [&str; 11] = [
+pub const VERDICTS: [&str; 14] = [
     "enter",
     "ask-pin",
     "challenge",
@@ -23,6 +23,9 @@ pub const VERDICTS: [&str; 11] = [
     "wrong-pin",
     "bad-room-name",
     "refused-by-rule",
+    "no-menu-choice",
+    "outside-regions",
+    "too-many-rules",
 ];
 
 /// The call of a test.
@@ -42,7 +45,10 @@ pub fn attempt(test: &PolicyTest) -> Attempt<'_> {
 /// Routes the call of a test. Also returns a text for each unmet expectation.
 #[must_use]
 pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
-    let routed = routing.route(&attempt(test), |_| test.is_authenticated);
+    // An operator must be able to close a rule by hand, whatever tests are required.
+    let time = test.at.map_or(CallTime::WhileOpen, CallTime::ByHours);
+    let input = WayInput::from_keys(time, &test.keys);
+    let routed = routing.route(&attempt(test), &input, |_| test.is_authenticated);
     let expect = &test.expect;
     let mut failures = Vec::new();
     let mut fail = |field: &str, expected: &str, actual: Option<&str>| {
@@ -85,7 +91,19 @@ pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
     if !room.is_some_and(|room| matches_pattern(&expect.room, room)) {
         fail("room", &expect.room, room);
     }
+    let way = routed.way();
+    if !way.is_some_and(|way| ends_at(way, &expect.target)) {
+        let actual = way.map(|way| way.target().to_string());
+        fail("target", &expect.target, actual.as_deref());
+    }
     (routed, failures)
+}
+
+/// Whether a text names the last target of a way. It may name a rule by its id.
+fn ends_at(way: &Way, expected: &str) -> bool {
+    let target = way.target();
+    let is_id = expected.strip_prefix(Fallback::RULE_PREFIX) == Some(way.last_rule().id.as_str());
+    expected == target.to_string() || (is_id && target.rule().is_some())
 }
 
 /// Runs the tests that are required after `events`, on the catalog that these lead to. `recent` may be of any revision:

@@ -84,8 +84,16 @@ impl HiddenParty {
     #[must_use]
     pub fn is_shown_by(&self, name: &[u8], value: &[u8]) -> bool {
         let value = String::from_utf8_lossy(value).to_ascii_lowercase();
-        is_among(name, &IDENTITY_FIELDS)
-            || self.numbers.iter().any(|number| has_number(&value, number))
+        // Only digits count in a name, which may have a caller's user such as `case` by chance.
+        let digits_of_name: String = name
+            .iter()
+            .copied()
+            .filter(u8::is_ascii_digit)
+            .map(char::from)
+            .collect();
+        let has =
+            |number: &String| has_number(&value, number) || has_number(&digits_of_name, number);
+        is_among(name, &IDENTITY_FIELDS) || self.numbers.iter().any(has)
     }
 }
 

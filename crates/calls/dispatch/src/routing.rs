@@ -1,11 +1,10 @@
 use std::sync::Arc;
 
 use tandem_catalog::ProjectCatalog;
-use tandem_model::{DispatchRule, IdSuffix, InboundTrunk, ReasonCode};
+use tandem_model::{DispatchRule, InboundTrunk, ReasonCode, RuleHop, Timestamp};
 
-use crate::{
-    Attempt, CallNumbers, Decision, Matcher, PinInput, Verdict, has_unique_room, room_name,
-};
+use crate::way::{Stop, WayFinder, room_pattern};
+use crate::{Attempt, CallNumbers, CallTime, Decision, Matcher, PinInput, Verdict, Way, WayInput};
 
 /// A catalog with its matcher, for calls that are not live: dry runs, replays and policy tests. Clones share both.
 #[derive(Clone)]
@@ -14,17 +13,17 @@ pub struct Routing {
     matcher: Arc<Matcher>,
 }
 
-/// The last decision on a call.
+/// The matcher's last decision on a call, and the call's way from there.
 #[derive(Clone, Debug)]
 pub struct Routed {
     /// The matcher's decision.
     pub decision: Decision,
     /// The state of the PIN dialogue at that decision.
     pub pin: PinInput,
-    /// The room, with `*` in place of a random suffix; `None` if the call enters none.
+    /// The room at the end of the way, with `*` in place of a random suffix; `None` if the call enters none.
     pub room: Option<String>,
-    /// The rule forwards to the dialled number, but the trunk has not identified the caller.
-    is_open_relay: bool,
+    /// `None` unless a rule has taken the call.
+    way: Option<Way>,
 }
 
 impl Routing {
@@ -80,6 +79,7 @@ impl Routing {
     pub fn route(
         &self,
         call: &Attempt<'_>,
+        input: &WayInput,
         has_credentials: impl Fn(&InboundTrunk) -> bool,
     ) -> Routed {
         let mut attempt = Attempt {
@@ -94,51 +94,57 @@ impl Routing {
         if matches!(self.matcher.evaluate(&attempt).verdict, Verdict::AskPin(_)) {
             attempt.pin = call.pin;
         }
-        self.decide(&attempt)
+        let decision = self.matcher.evaluate(&attempt).cloned();
+        let way = self
+            .way_finder(&decision, call, input.time())
+            .map(|finder| finder.follow(input));
+        Routed::new(decision, &attempt, way)
     }
 
-    /// Decides one step of a call.
+    /// Repeats the matcher's last decision on a past call, and follows the hops in its record.
     #[must_use]
-    pub fn decide(&self, attempt: &Attempt<'_>) -> Routed {
+    pub fn retrace(&self, attempt: &Attempt<'_>, started: Timestamp, hops: &[RuleHop]) -> Routed {
         let decision = self.matcher.evaluate(attempt).cloned();
-        let is_open_relay = matches!(&decision.verdict, Verdict::Enter(rule)
-            if rule.spec.is_open_relay_for(decision.trunk.as_deref(), attempt.source, attempt.account.is_some()));
-        let room = match &decision.verdict {
-            Verdict::Enter(rule) if is_open_relay || refusal_status(rule).is_some() => None,
-            Verdict::Enter(rule) => room_pattern(rule, attempt),
-            Verdict::AskPin(_) | Verdict::Challenge | Verdict::Refuse(_) => None,
-        };
-        Routed {
-            decision,
-            pin: attempt.pin,
-            room,
-            is_open_relay,
-        }
+        let way = self
+            .way_finder(&decision, attempt, CallTime::At(started))
+            .map(|finder| finder.retrace(hops));
+        Routed::new(decision, attempt, way)
     }
-}
 
-/// The status of a rule that refuses every call. A rule with a callback counts as one that takes its calls.
-fn refusal_status(rule: &DispatchRule) -> Option<u16> {
-    rule.spec.attributes.routing_policy()?.refuses_all()
-}
-
-fn room_pattern(rule: &DispatchRule, attempt: &Attempt<'_>) -> Option<String> {
-    // A real suffix, because it counts towards the maximum length of the name.
-    let suffix = IdSuffix::from_random(0);
-    let room = room_name(rule, attempt, suffix).ok()?;
-    let stem = room.as_str().strip_suffix(suffix.as_str());
-    let stem = stem.filter(|_| has_unique_room(rule));
-    Some(stem.map_or_else(|| room.as_str().to_owned(), |stem| format!("{stem}*")))
+    fn way_finder<'a>(
+        &'a self,
+        decision: &'a Decision,
+        call: &'a Attempt<'a>,
+        time: CallTime,
+    ) -> Option<WayFinder<'a>> {
+        let Verdict::Enter(rule) = &decision.verdict else {
+            return None;
+        };
+        let trunk = decision.trunk.as_deref();
+        Some(WayFinder::new(&self.catalog, trunk, call, rule, time))
+    }
 }
 
 impl Routed {
+    fn new(decision: Decision, attempt: &Attempt<'_>, way: Option<Way>) -> Self {
+        let room = way
+            .as_ref()
+            .and_then(|way| room_pattern(way.room_rule()?, attempt));
+        Self {
+            decision,
+            pin: attempt.pin,
+            room,
+            way,
+        }
+    }
+
     /// The trunk that admits the call.
     #[must_use]
     pub fn trunk(&self) -> Option<&InboundTrunk> {
         self.decision.trunk.as_deref()
     }
 
-    /// The rule that takes the call or asks for the PIN.
+    /// The rule that matches the call or asks for the PIN. The call may continue at others.
     #[must_use]
     pub fn rule(&self) -> Option<&DispatchRule> {
         match &self.decision.verdict {
@@ -147,36 +153,60 @@ impl Routed {
         }
     }
 
-    /// The reason of a rejection.
+    /// The rule at the end of the call's way.
+    #[must_use]
+    pub fn last_rule(&self) -> Option<&DispatchRule> {
+        self.way().map(|way| &**way.last_rule()).or(self.rule())
+    }
+
+    /// `None` unless a rule has taken the call.
+    #[must_use]
+    pub fn way(&self) -> Option<&Way> {
+        self.way.as_ref()
+    }
+
+    /// The steps from [`Self::rule`] on.
+    #[must_use]
+    pub fn hops(&self) -> &[RuleHop] {
+        self.way().map(Way::hops).unwrap_or_default()
+    }
+
+    /// The reason of a rejection, by the matcher or on the way.
     #[must_use]
     pub fn reason(&self) -> Option<ReasonCode> {
-        match &self.decision.verdict {
-            Verdict::Refuse(refusal) => Some(refusal.reason()),
-            Verdict::Enter(rule) if refusal_status(rule).is_some() => {
-                Some(ReasonCode::RefusedByRule)
-            }
-            Verdict::Enter(_) if self.is_open_relay => Some(ReasonCode::OpenRelay),
-            Verdict::Enter(_) if self.room.is_none() => Some(ReasonCode::BadRoomName),
-            Verdict::Enter(_) | Verdict::AskPin(_) | Verdict::Challenge => None,
+        match self.stop()? {
+            Stop::Rejection { reason, .. } => Some(reason),
+            Stop::AsksPin => None,
         }
     }
 
-    /// The reason code of a rejection, or else the code of the verdict.
+    /// The reason code of a rejection, or else the code of the verdict at the end of the way.
     #[must_use]
     pub fn outcome(&self) -> &'static str {
-        self.reason()
-            .map_or(self.decision.verdict.code(), ReasonCode::code)
+        match self.stop() {
+            Some(Stop::Rejection { reason, .. }) => reason.code(),
+            Some(Stop::AsksPin) => Verdict::AskPin(()).code(),
+            None => self.decision.verdict.code(),
+        }
     }
 
-    /// The final SIP status, if nothing fails after routing.
+    /// The final SIP status, if nothing fails after routing. A live call that a menu or a PIN has answered gets BYE in
+    /// place of a rejection.
     #[must_use]
     pub fn status(&self) -> u16 {
+        match self.stop() {
+            Some(Stop::Rejection { status, .. }) => status,
+            None if self.decision.verdict == Verdict::Challenge => 407,
+            Some(Stop::AsksPin) | None => 200,
+        }
+    }
+
+    fn stop(&self) -> Option<Stop> {
         match &self.decision.verdict {
-            Verdict::Refuse(refusal) => refusal.status(),
-            Verdict::Challenge => 407,
-            Verdict::Enter(_) if self.is_open_relay => 403,
-            Verdict::Enter(rule) if self.room.is_none() => refusal_status(rule).unwrap_or(480),
-            Verdict::Enter(_) | Verdict::AskPin(_) => 200,
+            Verdict::Refuse(refusal) => Some(Stop::from(*refusal)),
+            Verdict::Enter(_) => self.way()?.stop(),
+            Verdict::AskPin(_) => Some(Stop::AsksPin),
+            Verdict::Challenge => None,
         }
     }
 }

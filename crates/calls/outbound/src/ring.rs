@@ -95,6 +95,9 @@ impl<'a> Ring<'a> {
         loop {
             match fork.poll_output() {
                 Some(ForkOutput::Place(step)) => {
+                    if matches!(step, RingStep::Fallback(_)) {
+                        fork.mark_fallback();
+                    }
                     let mut calls = step.calls(self.phones).await;
                     calls.retain(|call| !self.forwardings.has_reached(call));
                     self.place(calls);

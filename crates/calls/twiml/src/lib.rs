@@ -23,6 +23,7 @@ pub use conversation::{
 };
 pub use cookies::Cookies;
 pub use listening::{ListenEvent, ListenSpec};
+pub use menu::MENU_ATTEMPTS;
 pub use parse::{
     Document, InvalidTwiml, MAX_DOCUMENT_LEN, Skipped, check_inline, parse, parse_address,
     parse_saved, resolve,

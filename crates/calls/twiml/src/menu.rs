@@ -6,7 +6,7 @@ use tandem_ssml::SpokenText;
 use crate::{Cue, Document, Gather, Play, Prompt, Verb};
 
 /// How often a menu without a target for silence and wrong keys asks.
-const ATTEMPTS: usize = 3;
+pub const MENU_ATTEMPTS: usize = 3;
 
 impl From<&MenuPolicy> for Document {
     fn from(menu: &MenuPolicy) -> Self {
@@ -26,7 +26,7 @@ impl From<&MenuPolicy> for Document {
             speech: None,
             menu_keys: String::from_iter(menu.keys().keys()).into(),
         }));
-        let attempts = menu.otherwise().map_or(ATTEMPTS, |_| 1);
+        let attempts = menu.otherwise().map_or(MENU_ATTEMPTS, |_| 1);
         let mut verbs = vec![question; attempts];
         verbs.push(Verb::LeaveMenu);
         verbs.into()

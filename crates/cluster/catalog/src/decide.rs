@@ -59,8 +59,8 @@ pub fn decide(
 ) -> Result<Envelope, Refusal> {
     let own = cluster.view_or_closed(facts.actor.project);
     check_expected(&own, facts.expected_revision)?;
-    let mut events = all_events_of(cluster, command, &facts)?;
-    rule_graph::complete(&own, &mut events, facts.recorded_at)?;
+    let mut events = events_of_command(cluster, command, &facts)?;
+    rule_graph::update_and_check(&own, &mut events, facts.recorded_at)?;
     own.check_limits(&events)?;
     project::check_events(cluster, &own, &events)?;
     own_trunks::guard(&own, &mut events)?;
@@ -100,8 +100,12 @@ pub fn check_expected(catalog: &ProjectCatalog, expected: Option<Revision>) -> R
     Err(Refusal::RevisionMismatch { expected, actual })
 }
 
-/// The events of a command, and those of the routing rules that change with it.
-fn all_events_of(
+/// The events of a command, and those of the routing rules that change with it. Only [`decide`] checks them against the
+/// targets of rules and the limits of the project, so they must not be recorded.
+///
+/// # Errors
+/// As [`decide`].
+pub fn events_of_command(
     cluster: &ClusterCatalog,
     command: &Command,
     facts: &Facts,
@@ -111,7 +115,7 @@ fn all_events_of(
         let mut then = cluster.clone();
         let mut events = Vec::new();
         for command in commands {
-            let more = all_events_of(&then, command, facts)?;
+            let more = events_of_command(&then, command, facts)?;
             for event in &more {
                 then.fold_in(facts.actor.project, event);
             }
@@ -235,7 +239,7 @@ fn events_of(
         Command::Project(command) => project::decide(cluster, command, facts),
         Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
-        Command::All(_) => all_events_of(cluster, command, facts),
+        Command::All(_) => events_of_command(cluster, command, facts),
     }
 }
 

@@ -58,7 +58,7 @@ pub use command::{
     RuleSwitches,
 };
 pub use compaction::{Compaction, Cut};
-pub use decide::{Facts, check_across_projects, check_expected, decide};
+pub use decide::{Facts, check_across_projects, check_expected, decide, events_of_command};
 pub use delta_chains::DeltaChains;
 pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};

@@ -2,7 +2,7 @@
 //!
 //! `plan` works on a copy of the catalog, in four passes. It applies the deletions. It frees the claims and names that the
 //! changed objects give up. It validates the new and changed objects one by one, and stores each. Last, it checks the
-//! targets of the route sets.
+//! targets of the route sets and rules.
 //!
 //! A *claim* is a combination of trunk, numbers and PIN that only one trunk or rule may match.
 
@@ -15,6 +15,7 @@ use tandem_model::{Timestamp, TrunkId};
 
 use crate::object::stamps;
 use crate::route_graph::{RouteGraph, check_deletions};
+use crate::rule_graph::{self, TargetRefusal};
 use crate::rule_work::object_work;
 use crate::validate::{
     check_account, check_attributes, check_auth, check_dial_through, check_inbound,
@@ -26,7 +27,8 @@ use crate::{Draft, Event, Object, ProjectCatalog, Refusal, texts};
 /// The changes that a [`Draft`] needs.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// The deletions, then the created and changed objects in the order of the draft.
+    /// The deletions, then the created and changed objects in the order of the draft, then the rules that follow the new
+    /// name of their target.
     pub events: Vec<Event>,
     /// The catalog after the events, still with its former revision.
     pub catalog: ProjectCatalog,
@@ -45,29 +47,37 @@ pub struct Problem {
 ///
 /// Only the final state must be free of conflicts, so two trunks may swap their numbers. References to trunks are not
 /// checked: stored rules outlive their trunks, and a rollback must be able to restore them. Only the targets of
-/// the draft's route sets must exist, and the trunks of a rule that forwards to the dialled number.
+/// the draft's route sets and rules must exist, and the trunks of a rule that forwards to the dialled number.
 ///
 /// # Errors
 /// One [`Problem`] for each object that is invalid or conflicts with another; never an empty list.
 pub fn plan(catalog: &ProjectCatalog, draft: &Draft, now: Timestamp) -> Result<Plan, Vec<Problem>> {
-    let plan = plan_with(catalog, draft, now, |object| {
+    let mut plan = plan_with(catalog, draft, now, |object| {
         check_attributes(catalog, object)
     })?;
-    let problems = open_relays(catalog, &plan.catalog, draft);
-    if problems.is_empty() {
-        Ok(plan)
-    } else {
-        Err(problems)
+    let problems = rule_problems(catalog, &plan.catalog, draft);
+    if !problems.is_empty() {
+        return Err(problems);
     }
+    // A problem needs a position in the draft. So only `decide` refuses the deletion of a target that an undrafted rule needs.
+    if let Err(refused) = plan.complete_targets(catalog, now)
+        && let Some(index) = refused.position_in(&draft.put)
+    {
+        let refusal = refused.into();
+        return Err(vec![Problem { index, refusal }]);
+    }
+    Ok(plan)
 }
 
-/// Checks the draft's rules that forward to the dialled number in the final state, so that a rule may precede its trunk.
-fn open_relays(before: &ProjectCatalog, after: &ProjectCatalog, draft: &Draft) -> Vec<Problem> {
+/// Checks the draft's rules in the final state, so that a rule may precede its targets, and the trunks from which it
+/// forwards to the dialled number.
+fn rule_problems(before: &ProjectCatalog, after: &ProjectCatalog, draft: &Draft) -> Vec<Problem> {
     let mut problems = Vec::new();
     for (index, object) in draft.put.iter().enumerate() {
         if let Object::DispatchRule(rule) = object
             && let stored = before.dispatch_rule(&rule.id).map(|stored| &stored.spec)
             && let Err(refusal) = check_dial_through(after, &rule.spec, stored)
+                .and_then(|()| rule_graph::check_drafted(before, after, rule))
         {
             problems.push(Problem { index, refusal });
         }
@@ -165,6 +175,20 @@ impl Plan {
     fn push(&mut self, event: Event) {
         self.catalog.apply_events(slice::from_ref(&event));
         self.events.push(event);
+    }
+
+    /// Lets rules follow the new names of their targets, and checks the targets, as `decide` will.
+    pub(crate) fn complete_targets(
+        &mut self,
+        before: &ProjectCatalog,
+        now: Timestamp,
+    ) -> Result<(), TargetRefusal> {
+        let planned = self.events.clone();
+        rule_graph::update_and_check(before, &mut self.events, now)?;
+        if self.events != planned {
+            self.catalog = before.assuming(&self.events);
+        }
+        Ok(())
     }
 }
 

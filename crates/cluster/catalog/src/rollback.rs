@@ -68,6 +68,12 @@ impl Rollback {
                 *event = Event::created(object.with_stamps(stamps));
             }
         }
+        plan.complete_targets(catalog, now).map_err(|refused| {
+            match refused.position_in(&draft.put) {
+                Some(index) => not_restored(&draft.put[index], refused.into()),
+                None => refused.into(),
+            }
+        })?;
         Ok(plan)
     }
 

@@ -1,15 +1,16 @@
 //! Keeps the targets `rule:NAME` valid. Each names exactly one rule, follows that rule's new name, and is part of no loop
 //! that a call could run through without an action of its caller.
 //!
-//! A *referrer* is a rule with such a target. [`complete`] sees the events of every command, so that no way to change a
+//! A *referrer* is a rule with such a target. [`update_and_check`] sees the events of every command, so that no way to change a
 //! rule can leave a target behind.
 
 use std::collections::{BTreeSet, HashMap};
+use std::fmt::Display;
 use std::sync::Arc;
 
 use tandem_model::{
     DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection,
-    RuleExit, Timestamp, attribute,
+    RuleExit, Timestamp, UrlAttribute, attribute,
 };
 
 use crate::hash_index::{HashIndex, hash_of};
@@ -33,6 +34,35 @@ pub enum InvalidTarget {
     /// Any caller of the referrer could dial through the target.
     #[error("a rule that forwards to the dialled number cannot be a target: choose another rule")]
     ForwardsToDialled,
+}
+
+/// A change that would leave a target invalid, or make a loop.
+pub(crate) struct TargetRefusal {
+    /// The rules of the change that cause the error.
+    causes: Vec<DispatchRuleId>,
+    refusal: Refusal,
+}
+
+impl TargetRefusal {
+    fn new(cause: &DispatchRule, refusal: Refusal) -> Self {
+        Self {
+            causes: vec![cause.id.clone()],
+            refusal,
+        }
+    }
+
+    /// The position of the last of these objects that causes the error.
+    pub(crate) fn position_in(&self, objects: &[Object]) -> Option<usize> {
+        objects.iter().rposition(
+            |object| matches!(object, Object::DispatchRule(rule) if self.causes.contains(&rule.id)),
+        )
+    }
+}
+
+impl From<TargetRefusal> for Refusal {
+    fn from(refused: TargetRefusal) -> Self {
+        refused.refusal
+    }
 }
 
 /// Finds rules by their own names, and by the names in their targets.
@@ -137,41 +167,42 @@ pub fn rule_targets(spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
 }
 
 /// Adds the events by which referrers follow a new name, and then checks the targets that the events concern.
-pub(crate) fn complete(
+pub(crate) fn update_and_check(
     before: &ProjectCatalog,
     events: &mut Vec<Event>,
     now: Timestamp,
-) -> Result<(), Refusal> {
-    let is_concerned =
-        |rule: &Arc<DispatchRule>| before.is_target(rule) || !rule_targets(&rule.spec).is_empty();
-    let former: Vec<_> = events
+) -> Result<(), TargetRefusal> {
+    let former_versions = events
         .iter()
-        .filter_map(|event| before.dispatch_rule(rule_id(event)?))
+        .filter_map(|event| before.dispatch_rule(rule_id(event)?));
+    let is_linked =
+        |rule: &Arc<DispatchRule>| before.is_target(rule) || !rule_targets(&rule.spec).is_empty();
+    let former: Vec<_> = former_versions
         .filter(|rule| before.is_target(rule))
         .collect();
     if former.is_empty()
         && !events
             .iter()
             .filter_map(Event::dispatch_rule)
-            .any(is_concerned)
+            .any(is_linked)
     {
         return Ok(());
     }
     let mut after = before.assuming(events);
-    for rule in &former {
-        for renamed in follow_name(&after, rule, now) {
-            let event = Event::DispatchRuleUpdated(renamed);
-            after.apply_events(std::slice::from_ref(&event));
-            put(events, event);
-        }
-    }
-    for rule in former {
+    // A target may have thousands of referrers, which most of its changes do not concern.
+    let replaced: Vec<_> = former
+        .into_iter()
+        .filter(|rule| !is_same_target(rule, &after))
+        .collect();
+    follow_names(&mut after, &replaced, events, now);
+    for rule in replaced {
         if after.dispatch_rule(&rule.id).is_none() {
-            check_deletion(&after, rule)?;
+            check_deletion(&after, rule).map_err(|refusal| TargetRefusal::new(rule, refusal))?;
         }
         after
             .referrers(rule)
-            .try_for_each(|referrer| check_targets(&after, referrer))?;
+            .try_for_each(|referrer| check_targets(&after, referrer))
+            .map_err(|refusal| TargetRefusal::new(rule, refusal))?;
     }
     let changed: Vec<_> = events
         .iter()
@@ -179,13 +210,24 @@ pub(crate) fn complete(
         .collect();
     let mut checked = BTreeSet::new();
     for rule in &changed {
-        for referrer in [*rule].into_iter().chain(after.referrers(rule)) {
+        let referrers = (!is_same_target(rule, before)).then(|| after.referrers(rule));
+        for referrer in [*rule].into_iter().chain(referrers.into_iter().flatten()) {
             if checked.insert(&referrer.id) {
-                check_targets(&after, referrer)?;
+                check_targets(&after, referrer)
+                    .map_err(|refusal| TargetRefusal::new(rule, refusal))?;
             }
         }
     }
     check_loops(&after, &changed)
+}
+
+/// Whether the other catalog has this rule too, and in a form that the same targets can name.
+fn is_same_target(rule: &DispatchRule, other: &ProjectCatalog) -> bool {
+    other.dispatch_rule(&rule.id).is_some_and(|other| {
+        other.spec.name == rule.spec.name
+            && other.direction() == rule.direction()
+            && other.spec.forwards_to_dialled() == rule.spec.forwards_to_dialled()
+    })
 }
 
 fn rule_id(event: &Event) -> Option<&DispatchRuleId> {
@@ -195,14 +237,31 @@ fn rule_id(event: &Event) -> Option<&DispatchRuleId> {
     event.dispatch_rule().map(|rule| &rule.id)
 }
 
-/// Replaces the last update of the same rule, so that the requester is shown the rule as it is stored.
-fn put(events: &mut Vec<Event>, update: Event) {
-    match events
-        .iter_mut()
-        .rfind(|event| rule_id(event) == rule_id(&update))
-    {
-        Some(earlier @ Event::DispatchRuleUpdated(_)) => *earlier = update,
-        Some(_) | None => events.push(update),
+/// Updates the referrers of these rules in `after`, and adds their events. An update replaces an earlier one of the same
+/// rule, so that the requester is shown the rule as it is stored.
+fn follow_names(
+    after: &mut ProjectCatalog,
+    former: &[&Arc<DispatchRule>],
+    events: &mut Vec<Event>,
+    now: Timestamp,
+) {
+    let mut positions: HashMap<_, _> = events
+        .iter()
+        .enumerate()
+        .filter_map(|(position, event)| Some((rule_id(event)?.clone(), position)))
+        .collect();
+    for rule in former {
+        for renamed in follow_name(after, rule, now) {
+            let position = positions.entry(renamed.id.clone()).or_insert(events.len());
+            let update = Event::DispatchRuleUpdated(renamed);
+            after.apply_events(std::slice::from_ref(&update));
+            if let Some(earlier @ Event::DispatchRuleUpdated(_)) = events.get_mut(*position) {
+                *earlier = update;
+            } else {
+                *position = events.len();
+                events.push(update);
+            }
+        }
     }
 }
 
@@ -238,11 +297,16 @@ fn with_renamed_target(spec: &DispatchRuleSpec, old: &str, new: &str) -> Dispatc
         let Some(value) = attributes.get_mut(&*exit.attribute()) else {
             continue;
         };
-        *value = if *exit == RuleExit::Twiml {
-            tandem_twiml::rename_rule(value, old, new).into()
-        } else {
-            Fallback::Rule(new.into()).to_string().into()
-        };
+        if *exit != RuleExit::Twiml {
+            *value = Fallback::Rule(new.into()).to_string().into();
+        } else if !spec
+            .attributes
+            .sealed_urls()
+            .contains_key(&UrlAttribute::Twiml)
+        {
+            // Calls run the encrypted copy of a document with tokens, which cannot be changed here. The rename is then refused.
+            *value = tandem_twiml::rename_rule(value, old, new).into();
+        }
     }
     let sealed_urls = spec.attributes.sealed_urls().clone();
     DispatchRuleSpec {
@@ -268,22 +332,55 @@ fn check_deletion(after: &ProjectCatalog, deleted: &DispatchRule) -> Result<(), 
         })
 }
 
+/// Checks the targets of a rule as a draft states them. They do not follow a new name, because the same draft would then
+/// fail the next time.
+pub(crate) fn check_drafted(
+    before: &ProjectCatalog,
+    after: &ProjectCatalog,
+    rule: &DispatchRule,
+) -> Result<(), Refusal> {
+    for (exit, name) in rule_targets(&rule.spec) {
+        if after.target_rule(&name) == Err(InvalidTarget::Missing)
+            && let Ok(former) = before.target_rule(&name)
+        {
+            let cause = match after.dispatch_rule(&former.id) {
+                Some(renamed) => format!(
+                    "this change renames that rule: write \"rule:{}\"",
+                    renamed.target_name()
+                ),
+                None => {
+                    "this change deletes that rule: keep it, or choose another target".to_owned()
+                }
+            };
+            return Err(target_refusal(rule, exit, &name, cause));
+        }
+    }
+    check_targets(after, rule)
+}
+
 fn check_targets(after: &ProjectCatalog, rule: &DispatchRule) -> Result<(), Refusal> {
     for (exit, name) in rule_targets(&rule.spec) {
         if let Err(error) = after.target_rule(&name) {
-            let text = format!(
-                "attribute {} of the rule {:?} leads to \"rule:{name:.128}\", but {error}",
-                exit.attribute(),
-                rule.target_name()
-            );
-            return Err(Refusal::invalid(FIELD, text));
+            return Err(target_refusal(rule, exit, &name, error));
         }
     }
     Ok(())
 }
 
+fn target_refusal(rule: &DispatchRule, exit: RuleExit, name: &str, cause: impl Display) -> Refusal {
+    let text = format!(
+        "attribute {} of the rule {:?} leads to \"rule:{name:.128}\", but {cause}",
+        exit.attribute(),
+        rule.target_name()
+    );
+    Refusal::invalid(FIELD, text)
+}
+
 /// A depth-first search, without recursion because a chain may have any length. A new loop runs through a changed rule.
-fn check_loops(after: &ProjectCatalog, changed: &[&Arc<DispatchRule>]) -> Result<(), Refusal> {
+fn check_loops(
+    after: &ProjectCatalog,
+    changed: &[&Arc<DispatchRule>],
+) -> Result<(), TargetRefusal> {
     /// Whether a visited rule is on the present path, at this position.
     type Visits<'a> = HashMap<&'a DispatchRuleId, Option<usize>>;
 
@@ -310,7 +407,17 @@ fn check_loops(after: &ProjectCatalog, changed: &[&Arc<DispatchRule>]) -> Result
                 let steps = path[*position..]
                     .iter()
                     .map(|(rule, exit, _)| (*rule, *exit));
-                return Err(loop_refusal(steps, next));
+                let causes = changed
+                    .iter()
+                    .filter(|rule| {
+                        visits
+                            .get(&rule.id)
+                            .is_some_and(|visit| *visit >= Some(*position))
+                    })
+                    .map(|rule| rule.id.clone())
+                    .collect();
+                let refusal = loop_refusal(steps, next);
+                return Err(TargetRefusal { causes, refusal });
             }
             Some(None) => {}
             None => {
@@ -343,7 +450,7 @@ fn loop_refusal<'a>(
         .map(|(rule, exit)| format!("{:?} by {}", rule.target_name(), exit.attribute()))
         .collect();
     let text = format!(
-        "a call would run in a loop without any action of its caller, from {}, back to {:?}: give one of these attributes another target",
+        "a call would run in a loop without any action of its caller, from {}, back to {:?}: give one of these attributes another target, or remove it (a menu without tandem.menu.otherwise asks again)",
         steps.join(", to "),
         first.target_name()
     );

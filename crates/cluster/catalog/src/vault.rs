@@ -49,7 +49,7 @@ pub enum SecretKind {
 
 impl SecretKind {
     /// Every kind.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::InboundPassword,
         Self::OutboundPassword,
         Self::AccountPassword,
@@ -65,6 +65,7 @@ impl SecretKind {
         Self::RuleUrl(UrlAttribute::VoiceFallback),
         Self::RuleUrl(UrlAttribute::VoiceStatus),
         Self::RuleUrl(UrlAttribute::Twiml),
+        Self::RuleUrl(UrlAttribute::MenuPrompt),
     ];
 }
 

@@ -1,4 +1,4 @@
-//! Calls from and to the phones of accounts. `tests/phones/ringing.py` has the cases.
+//! Calls from and to the phones of accounts. `ringing.py` and `call_flows.py` in `tests/phones` have the cases.
 
 use std::net::SocketAddr;
 use std::process::Command;
@@ -7,8 +7,9 @@ use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, require};
 
+use crate::agents::ROOT;
 use crate::cluster::Cluster;
-use crate::support::{Node, reserve_rtp_ports, write_node_config};
+use crate::support::{Node, TANDEM, reserve_rtp_ports, write_node_config};
 
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/phones/ringing.py");
 
@@ -45,6 +46,17 @@ fn phones_at_one_gateway() {
 fn phones_at_three_gateways() {
     let cluster = Cluster::start();
     run_cases(&[0, 1, 2].map(|node| (cluster.http(node), cluster.sip(node), cluster.pid(node))));
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn calls_continue_at_other_rules() {
+    require(&format!("{ROOT}/target/tools/agents/bin/python"));
+    let status = Command::new("python3")
+        .arg(format!("{ROOT}/tests/phones/call_flows.py"))
+        .env("TANDEM", TANDEM)
+        .status();
+    assert!(status.expect("Python runs").success());
 }
 
 #[test]

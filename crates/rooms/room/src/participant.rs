@@ -485,7 +485,7 @@ impl Participant {
     }
 
     /// Forgets that the caller has been heard, and has met an agent.
-    pub(crate) fn wait_anew(&mut self, outputs: &mut Outputs) {
+    pub(crate) fn restart_wait(&mut self, outputs: &mut Outputs) {
         self.needs_attendant = self.profile.has_wait_policy();
         self.knows_agent = false;
         if std::mem::take(&mut self.is_heard) {

@@ -327,9 +327,10 @@ impl<'a> Diagnosis<'a> {
             .flat_map(|config| &config.agents)
             .map(|agent| &*agent.agent_name)
             .collect();
-        // A callback or a weight may have chosen another agent, or none.
-        if self.rule?.spec.attributes.routing_policy().is_some() || self.rule?.spec.chooses_agent()
-        {
+        // A callback, a weight or a later rule may have chosen another agent, or none.
+        let spec = &self.rule?.spec;
+        let has_continued = !self.record.details.way.is_empty();
+        if spec.attributes.routing_policy().is_some() || spec.chooses_agent() || has_continued {
             agents = vec![self.record.details.agent.as_deref()?];
         }
         if agents.is_empty() {

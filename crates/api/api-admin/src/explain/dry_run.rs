@@ -8,16 +8,19 @@ use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Outcome};
+use tandem_api_calls::call_to_wire::time;
 use tandem_api_calls::hidden_numbers::hides_numbers;
 use tandem_dispatch::{
-    Attempt, CallNumbers, HiddenParty, Invite, PseudonymKey, RequestUris, Routed, Routing,
-    asks_for_privacy, asserted_attributes, entry, header_attributes, header_rules, residency,
+    Attempt, CallNumbers, CallTime, HiddenParty, Invite, PseudonymKey, RequestUris, Routed,
+    Routing, RuleLinks, Way, WayInput, asks_for_privacy, asserted_attributes, entry,
+    header_attributes, header_rules, residency, room_name,
 };
 use tandem_model::{Account, CallId, IdSuffix, PhoneNumber, ReasonCode, Residency, Revision};
 use tandem_wire::admin as wire;
 
 use super::numbers::{reading_text, requested_user};
 use super::{ExplainService, from_wire, to_wire};
+use crate::ways_to_wire::first_links;
 
 /// The project that gets the call of a dry run.
 pub(super) struct Target {
@@ -156,10 +159,15 @@ impl ExplainService {
         });
         let reading = reading_text(&call, &numbers);
         let call = numbers.of(&call);
-        let routed = routing.route(&call, |_| request.authenticated);
+        let at = request.at.map_or_else(tandem_telemetry::now, time);
+        let input = WayInput::from_keys(CallTime::At(at), from_wire::keys("keys", &request.keys)?);
+        let routed = routing.route(&call, &input, |_| request.authenticated);
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.cause.insert_str(0, &reading);
         answer.cause += project_text(target, &call, &routed);
+        if let Some(way) = routed.way().filter(|_| routed.reason().is_none()) {
+            answer.links = first_links(&mut RuleLinks::from_way(routing.catalog(), way), at);
+        }
         answer.project = self.project_field(routing.catalog().project_id());
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
         // The real pseudonym of a number would confirm a guess at a hidden caller.
@@ -169,7 +177,7 @@ impl ExplainService {
             self.plane.vault().pseudonym_key()
         };
         add_participant(&mut answer, routing, &routed, &call, account, request, key);
-        let rule = routed.rule().filter(|_| routed.room.is_some());
+        let rule = routed.last_rule().filter(|_| routed.room.is_some());
         let unspoken = rule.and_then(|rule| self.warnings.speech_notice(rule));
         let unheard = rule
             .is_some_and(|rule| self.warnings.lacks_recogniser(rule))
@@ -178,7 +186,8 @@ impl ExplainService {
             answer.cause += &format!(" {}", reason.cause());
             reason.remedy().clone_into(&mut answer.remedy);
         }
-        let residency = residency::of_decision(&routed.decision, account, routing.catalog());
+        let residency = residency::of_decision(&routed.decision, account, routing.catalog())
+            .and_then(|first| residency_at_end(first, &routed));
         add_residency(&mut answer, residency);
         Ok(answer)
     }
@@ -235,6 +244,14 @@ fn fields(request: &wire::ExplainRequest) -> impl Iterator<Item = (&[u8], &[u8])
         .map(|(name, value)| (name.as_bytes(), value.as_bytes()))
 }
 
+/// Narrows the regions of a call to those of the rules at which it continues.
+fn residency_at_end(first: Residency, routed: &Routed) -> Option<Residency> {
+    match routed.last_rule() {
+        Some(rule) => first.intersection(&rule.residency()),
+        None => Some(first),
+    }
+}
+
 /// Adds the regions of the call. A dry run has no gateway, so it only refuses a call that every gateway would refuse.
 fn add_residency(answer: &mut wire::ExplainResponse, residency: Option<Residency>) {
     let Some(residency) = residency else {
@@ -265,7 +282,7 @@ fn add_participant(
     // A dry run has no call, so the id and the random part of names are only examples.
     let id = CallId::from_random(rand::random());
     let suffix = IdSuffix::from_random(rand::random());
-    let Some(rule) = routed.rule().filter(|_| routed.room.is_some()) else {
+    let Some(rule) = routed.last_rule().filter(|_| routed.room.is_some()) else {
         return;
     };
     let Ok(mut entry) = entry(rule, routed.trunk(), call, "", &id, suffix, key) else {
@@ -302,6 +319,12 @@ fn add_participant(
     answer.attributes = attributes
         .map(|(name, value)| (name.into(), value.into()))
         .collect();
-    answer.room_name = entry.room.as_str().to_owned();
+    // The call may have kept the room of an earlier rule.
+    let room = routed
+        .way()
+        .and_then(Way::room_rule)
+        .and_then(|rule| room_name(rule, call, suffix).ok())
+        .unwrap_or(entry.room);
+    room.as_str().clone_into(&mut answer.room_name);
     answer.participant_identity = entry.identity.into();
 }

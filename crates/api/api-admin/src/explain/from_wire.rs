@@ -17,6 +17,9 @@ const MAX_TESTS: usize = 1_000;
 /// The source of a test that names none. No real peer has this address (RFC 5737).
 const DEFAULT_SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 
+/// The words before the colon in `expect.target`.
+const TARGET_KINDS: [&str; 5] = ["rule", "agent", "account", "number", "room"];
+
 fn invalid(field: &'static str, problem: impl std::fmt::Display) -> ApiError {
     ApiError::invalid(format!("{field}: {problem}")).with("field", field)
 }
@@ -119,6 +122,14 @@ fn expectation(expect: wire::PolicyExpectation) -> Result<Expectation, ApiError>
             VERDICTS.join(", ")
         );
         return Err(invalid("expect.verdict", problem));
+    }
+    let is_target = |(kind, name): (&str, &str)| TARGET_KINDS.contains(&kind) && !name.is_empty();
+    if !expect.target.is_empty() && !expect.target.split_once(':').is_some_and(is_target) {
+        let problem = format!(
+            "{:?} is not a target: write rule:NAME, agent:NAME, account:USER, number:NUMBER or room:NAME",
+            expect.target
+        );
+        return Err(invalid("expect.target", problem));
     }
     let status = match u16::try_from(expect.status) {
         Ok(0) => None,

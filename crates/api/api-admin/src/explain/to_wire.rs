@@ -5,14 +5,21 @@ use tandem_dispatch::explain::{Candidate, Explanation, FailedPredicate};
 use tandem_model::{Blame, ReasonCode};
 use tandem_wire::admin as wire;
 
+use crate::ways_to_wire::planned_hops;
+
 pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::ExplainResponse {
     let wire::CallRouting {
-        trunk_id, rule_id, ..
+        trunk_id,
+        rule_id,
+        way,
+        ..
     } = routing(routed);
-    let by_rule = routed
-        .reason()
-        .filter(|reason| matches!(reason, ReasonCode::RefusedByRule | ReasonCode::OpenRelay));
-    let verdict = by_rule.map_or(routed.decision.verdict.code(), ReasonCode::code);
+    // The record of a live call without a valid room name has the matcher's verdict too.
+    let verdict = if routed.reason() == Some(ReasonCode::BadRoomName) {
+        routed.decision.verdict.code()
+    } else {
+        routed.outcome()
+    };
     wire::ExplainResponse {
         verdict: verdict.to_owned(),
         status: routed.status().into(),
@@ -30,6 +37,7 @@ pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::Ex
         remedy: explanation.remedy,
         trunk_id,
         rule_id,
+        way,
         considered: explanation.candidates.into_iter().map(candidate).collect(),
         candidates_left_out: count(explanation.left_out),
         revision: routed.decision.revision.0,
@@ -53,7 +61,7 @@ pub(super) fn routing(routed: &Routed) -> wire::CallRouting {
         rule_id,
         rule_name,
         room_name: routed.room.clone().unwrap_or_default(),
-        way: Vec::new(),
+        way: planned_hops(routed),
     }
 }
 

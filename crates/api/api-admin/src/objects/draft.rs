@@ -14,6 +14,7 @@ use tandem_api_base::commands::targets;
 use tandem_api_base::{ApiError, Handles};
 use tandem_catalog::{
     ClusterCatalog, Draft, Object, ObjectId, Plan, Problem, ProjectCatalog, Refusal, plan,
+    rule_targets,
 };
 use tandem_control_plane::{ControlPlane, Vault};
 use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId, attribute};
@@ -85,6 +86,20 @@ pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
         .plan(draft)
         .err()
         .unwrap_or_default()
+}
+
+/// Keeps a rule open or closed by hand, unless the draft names that attribute, or removes the rule's target for closed
+/// hours. Otherwise each deployment of a file would undo what an operator has just decided.
+fn keep_override(message: &mut wire::Object, stored: Option<&Object>) {
+    if let (Some(Kind::DispatchRule(rule)), Some(Object::DispatchRule(stored))) =
+        (&mut message.kind, stored)
+        && let Some(state) = stored.spec.attributes.get(attribute::HOURS_OVERRIDE)
+        && rule.attributes.contains_key(attribute::HOURS_CLOSED)
+    {
+        rule.attributes
+            .entry(attribute::HOURS_OVERRIDE.to_owned())
+            .or_insert_with(|| state.to_string());
+    }
 }
 
 struct DraftReader<'a> {
@@ -238,6 +253,7 @@ impl<'a> DraftReader<'a> {
                 Err(error) => return Err(error),
             }
         }
+        keep_override(&mut message, stored.as_ref());
         let object = from_wire::object(self.vault, id.clone(), message, stored.as_ref())?;
         targets::check_object(&object, self.catalog, self.refused)?;
         Ok(object)
@@ -284,8 +300,12 @@ impl<'a> DraftReader<'a> {
     }
 }
 
-/// Whether a route set has a target that could not be read, and that the plan therefore takes for missing.
+/// Whether a route set or a rule may have a target that could not be read, and that the plan therefore takes for missing.
 fn names_unread_target(object: &Object, draft: &Draft) -> bool {
+    // The plan does not know the name of an unread rule, so any target may be meant.
+    if let Object::DispatchRule(rule) = object {
+        return !rule_targets(&rule.spec).is_empty();
+    }
     let Object::RouteSet(set) = object else {
         return false;
     };

@@ -8,17 +8,22 @@ use tandem_api_base::messages::webhook::webhook_spec;
 use tandem_catalog::{Object, ObjectId};
 use tandem_control_plane::Vault;
 use tandem_model::{
-    Account, CountryRoute, CountryRouteSpec, DispatchRule, InboundTrunk, OutboundTrunk,
-    PhoneNumber, RouteSet, Stamps, Webhook, WebhookEvent, WebhookSpec, WebhookUrl,
+    Account, CountryRoute, CountryRouteSpec, DispatchRule, DispatchRuleSpec, InboundTrunk,
+    OutboundTrunk, PhoneNumber, RouteSet, Stamps, Webhook, WebhookEvent, WebhookSpec, WebhookUrl,
 };
 use tandem_settings::{add_rule_options, add_trunk_options, parse_each, read_route_set};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::object::Kind;
+use tandem_wire::livekit::sip_dispatch_rule::Rule;
+use tandem_wire::livekit::{SipDispatchRuleIndividual, SipDispatchRuleInfo};
 
 use super::names::nearest;
 use super::problems::wrong;
 use super::{number_lists, secrets, to_wire};
 use crate::regions::{policy, regions};
+
+/// The same as in the command line and the console.
+const DEFAULT_ROOM_PREFIX: &str = "call";
 
 /// Reads an object, and seals its secrets. Placeholders keep the secrets of `stored`.
 pub(super) fn object(
@@ -62,12 +67,7 @@ pub(super) fn object(
                 }))
             }
             (ObjectId::DispatchRule(id), Some(Kind::DispatchRule(rule)), None, options) => {
-                if rule.rule.as_ref().is_none_or(|rule| rule.rule.is_none()) {
-                    let text = "the rule names no room: add dispatch_rule_direct, dispatch_rule_individual or \
-                            dispatch_rule_callee";
-                    return Err(wrong("rule", text));
-                }
-                let mut spec = reader.dispatch_rule(rule)?;
+                let mut spec = dispatch_rule(&reader, rule)?;
                 let options = options.unwrap_or_default();
                 check_idle(options.idle, &spec.scope.numbers)?;
                 add_rule_options(&mut spec, options)?;
@@ -104,6 +104,28 @@ pub(super) fn object(
             }
         },
     )
+}
+
+/// A rule that names no room gives each caller one, as with `tandem rule create`.
+fn dispatch_rule(
+    reader: &Reader<'_>,
+    mut rule: SipDispatchRuleInfo,
+) -> Result<DispatchRuleSpec, ApiError> {
+    let rooms = &mut rule.rule.get_or_insert_default().rule;
+    let has_rooms = rooms.is_some();
+    rooms.get_or_insert_with(|| {
+        Rule::DispatchRuleIndividual(SipDispatchRuleIndividual {
+            room_prefix: DEFAULT_ROOM_PREFIX.to_owned(),
+            ..SipDispatchRuleIndividual::default()
+        })
+    });
+    let spec = reader.dispatch_rule(rule)?;
+    if !has_rooms && spec.attributes.is_empty() && !spec.names_agent() {
+        let text = "the rule names neither a destination nor a room: add an agent or attributes, or one of \
+                    dispatch_rule_direct, dispatch_rule_individual and dispatch_rule_callee";
+        return Err(wrong("rule", text));
+    }
+    Ok(spec)
 }
 
 fn check_idle(is_idle: bool, numbers: &[PhoneNumber]) -> Result<(), ApiError> {

@@ -27,11 +27,11 @@ pub(super) fn shared_room(rule: &DispatchRule) -> Option<String> {
     let application = match RuleDestination::from_rule(&rule.spec).kind() {
         DestinationKind::Twiml => "TwiML application",
         DestinationKind::Bot => "bot",
+        DestinationKind::Menu => "menu",
         DestinationKind::Agent
         | DestinationKind::Phone
         | DestinationKind::Number
         | DestinationKind::Room
-        | DestinationKind::Menu
         | DestinationKind::Rule
         | DestinationKind::Rejection => return None,
     };
@@ -40,11 +40,13 @@ pub(super) fn shared_room(rule: &DispatchRule) -> Option<String> {
     })
 }
 
-/// Warns of a blocklist that has lost its last caller. A rule that only closes some numbers needs no priority.
+/// Warns of a blocklist that has lost its last caller. A rule that only closes some numbers needs no priority, and a
+/// target only rejects the calls that are sent to it.
 pub(super) fn empty_blocklist(rule: &DispatchRule) -> Option<String> {
     let spec = &rule.spec;
     let closes_numbers = !spec.scope.numbers.is_empty() && spec.priority() == 0;
-    (rejects(rule) && !spec.selects_callers() && !closes_numbers).then(|| {
+    let is_deliberate = closes_numbers || spec.is_target_only();
+    (rejects(rule) && !spec.selects_callers() && !is_deliberate).then(|| {
         "this rule lists no callers, so it rejects everybody whom no other rule takes first: if it is a blocklist, list the callers (--callers, or inbound_numbers), or delete it".to_owned()
     })
 }
@@ -104,6 +106,34 @@ pub(super) fn forwarding_without_digits(rule: &DispatchRule) -> Option<String> {
     })
 }
 
+/// Warns that a caller is answered for a sound, and is hung up in the same instant if the rule's phones are busy.
+pub(super) fn answered_in_vain(rule: &DispatchRule) -> Option<String> {
+    let attributes = &rule.spec.attributes;
+    let ring = attributes.ring_policy()?;
+    let wait = attributes.wait_policy()?;
+    let is_forwarding = ring.accounts.is_empty();
+    // An announcement before a forwarding is common, and promises no wait.
+    let has_sound = wait.music.is_some() || (wait.announcement.is_some() && !is_forwarding);
+    // An agent in the room keeps the caller.
+    if !has_sound || rule.spec.names_agent() {
+        return None;
+    }
+    if is_forwarding {
+        return Some(format!(
+            "callers are answered for the music, and are hung up at once if the forwarding fails: remove {}, or ring accounts (--phone) with {}",
+            attribute::WAIT_MUSIC,
+            attribute::WAIT_TIMEOUT
+        ));
+    }
+    (ring.fallback.is_none() && wait.timeout.is_none()).then(|| {
+        format!(
+            "callers are answered for the music or announcement, and are hung up at once if the phones are busy or offline: set {} to ring them again, or set {}",
+            attribute::WAIT_TIMEOUT,
+            attribute::RING_FALLBACK
+        )
+    })
+}
+
 /// Warns of the first part of a rule's own TwiML that has no effect.
 pub(super) fn skipped_twiml(rule: &DispatchRule) -> Option<String> {
     let document = own_twiml(rule)?;
@@ -115,7 +145,7 @@ pub(super) fn skipped_twiml(rule: &DispatchRule) -> Option<String> {
     ))
 }
 
-/// The texts of a rule's own TwiML and of its announcement.
+/// The texts of a rule's own TwiML or menu, and of its announcement.
 pub(super) fn spoken_texts(rule: &DispatchRule) -> Vec<SpokenText> {
     let announcement = rule
         .spec
@@ -128,7 +158,8 @@ pub(super) fn spoken_texts(rule: &DispatchRule) -> Vec<SpokenText> {
                 .strip_prefix(WaitPolicy::TEXT_PREFIX)
         })
         .map(|text| SpokenText::from_markup(text, None, None));
-    let verbs = own_twiml(rule).unwrap_or_default().verbs;
+    let menu = || rule.spec.attributes.menu_policy().map(Document::from);
+    let verbs = own_twiml(rule).or_else(menu).unwrap_or_default().verbs;
     verbs
         .iter()
         .flat_map(Verb::spoken_texts)

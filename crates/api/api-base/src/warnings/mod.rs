@@ -142,6 +142,7 @@ impl Warnings {
             found.extend(destination::outranked_numbers(rule, catalog));
             found.extend(destination::rejected_application(rule));
             found.extend(destination::forwarding_without_digits(rule));
+            found.extend(destination::answered_in_vain(rule));
             found.extend(destination::skipped_twiml(rule));
             found.extend(self.speech_notice(rule).map(|reason| {
                 format!(
@@ -299,12 +300,11 @@ impl Warnings {
     }
 
     fn forbidden_urls(&self, rule: &DispatchRule) -> impl Iterator<Item = String> {
-        UrlAttribute::ALL.into_iter().filter_map(move |attribute| {
-            self.forbidden_url(
-                attribute.name(),
-                rule.spec.attributes.get(attribute.name())?,
-            )
-        })
+        // The prompt of a menu is a URL or a text, in which no host is found.
+        UrlAttribute::ALL
+            .into_iter()
+            .map(UrlAttribute::name)
+            .filter_map(move |name| self.forbidden_url(name, rule.spec.attributes.get(name)?))
     }
 
     fn forbidden_url(&self, field: &str, url: &str) -> Option<String> {
@@ -325,8 +325,12 @@ impl Warnings {
             .flat_map(|config| &config.agents)
             .map(|agent| (&*agent.agent_name, &*agent.deployment))
             .collect();
-        if let Some(Fallback::Agent(name)) = policy.and_then(|policy| policy.fallback.as_ref()) {
-            agents.push((name, ""));
+        for (_, target) in rule.spec.exits() {
+            if let Fallback::Agent(name) = target
+                && !agents.contains(&(&**name, ""))
+            {
+                agents.push((name, ""));
+            }
         }
         let routing = rule.spec.attributes.routing_policy();
         for agent in routing.iter().flat_map(|routing| &routing.agents) {

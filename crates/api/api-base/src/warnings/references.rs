@@ -2,6 +2,8 @@
 //!
 //! The API stores such names, as LiveKit's does, so that objects can be created in any order.
 
+use std::collections::HashSet;
+
 use tandem_catalog::{Object, ProjectCatalog};
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, ApiKey, Destination, DispatchRule, Fallback, OutboundTrunk,
@@ -139,21 +141,21 @@ pub(super) fn rings(rule: &DispatchRule, account: &Account) -> bool {
     })
 }
 
+/// Each name once, although several exits may have it.
 fn account_names(rule: &DispatchRule) -> impl Iterator<Item = &str> {
-    let attributes = &rule.spec.attributes;
-    let ring = attributes.ring_policy();
-    let fallbacks = [
-        ring.and_then(|policy| policy.fallback.as_ref()),
-        attributes
-            .wait_policy()
-            .and_then(|policy| policy.fallback.as_ref()),
-    ];
-    let others = fallbacks.into_iter().filter_map(|fallback| match fallback {
-        Some(Fallback::Account(name)) => Some(name),
-        Some(_) | None => None,
+    let of_targets = rule.spec.exits().filter_map(|(_, target)| {
+        let Fallback::Account(name) = target else {
+            return None;
+        };
+        Some(name)
     });
-    ring.into_iter()
+    let mut seen = HashSet::new();
+    rule.spec
+        .attributes
+        .ring_policy()
+        .into_iter()
         .flat_map(|policy| &policy.accounts)
-        .chain(others)
+        .chain(of_targets)
         .map(|name| &**name)
+        .filter(move |name| seen.insert(*name))
 }

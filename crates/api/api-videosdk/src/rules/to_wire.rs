@@ -86,6 +86,8 @@ impl RuleFields {
         // A rule that was created without numbers, through LiveKit's API, is not idle and matches every number.
         if options.is_idle {
             warnings.push("phoneNumbers is empty: the rule matches no call");
+        } else if spec.is_target_only() {
+            warnings.push("the rule is only a target of other rules: it matches no call by itself");
         }
         Self {
             id: rule.id.to_string(),

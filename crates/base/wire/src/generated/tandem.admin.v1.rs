@@ -979,7 +979,7 @@ pub struct Candidate {
     pub kind: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub id: ::prost::alloc::string::String,
-    /// "chosen", "outranked", or the code of the first failed predicate.
+    /// "chosen", "outranked", "on-the-way" for a rule at which the call continues, or the code of the first failed predicate.
     #[prost(string, tag = "3")]
     pub outcome: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
@@ -993,8 +993,8 @@ pub struct Candidate {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FailedPredicate {
-    /// "other-number", "caller-not-allowed", "source-not-allowed", "other-trunk", "trunk-required", "other-pin", "idle"
-    /// or "outbound".
+    /// "other-number", "caller-not-allowed", "source-not-allowed", "other-trunk", "trunk-required", "other-pin", "idle",
+    /// "target-only" or "outbound".
     #[prost(string, tag = "1")]
     pub code: ::prost::alloc::string::String,
     /// The field of the trunk or rule, such as "allowed_addresses".

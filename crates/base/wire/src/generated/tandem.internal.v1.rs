@@ -4404,8 +4404,8 @@ pub struct SavedCall {
     pub tls_names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(enumeration = "PeerAudio", tag = "20")]
     pub peer_audio: i32,
-    /// When the caller has begun to wait for the phones of its rule, in milliseconds from the start of the call. Absent
-    /// unless these ring again and again.
+    /// Present while the callees of the call's rule ring, or pause between two rings: the start of the caller's wait, in
+    /// milliseconds from the start of the call.
     #[prost(uint64, optional, tag = "180")]
     pub ringing_since_ms: ::core::option::Option<u64>,
 }

@@ -444,11 +444,12 @@ fn phones_ring_again_until_the_timeout() {
         script.wait(WAIT_TIMEOUT - RING_PAUSE),
         [Output::StopCallees, Output::FallBack]
     );
-    assert_eq!(script.call.ringing_since(), None);
+    assert!(!script.call.awaits_callees());
+    let release = Output::Release(ReasonCode::WaitTimeout);
+    assert_eq!(script.wait(CONFIG.ringing_timeout).last(), Some(&release));
 
     let mut script = queued(None);
     script.after(BUSY);
-    let release = Output::Release(ReasonCode::WaitTimeout);
     assert_eq!(script.wait(WAIT_TIMEOUT).last(), Some(&release));
 }
 
@@ -475,7 +476,7 @@ fn resumed_caller_keeps_its_timeout_and_its_phones() {
     };
     script
         .call
-        .resume_ringing(former.call.ringing_since().expect("they ring"));
+        .resume_callees(former.call.waiting_since().expect("it waits"), true);
     script
         .call
         .set_wait_policy(&policy_with_music(Some("agent")));

@@ -19,6 +19,8 @@ pub struct Fork<S, B, E> {
     /// The most informative failure so far, with its error if a branch has reported it.
     reason: ReasonCode,
     error: Option<E>,
+    /// Whether a refusal in the present step outranks all earlier failures.
+    is_fallback: bool,
     outputs: VecDeque<ForkOutput<S, B, E>>,
 }
 
@@ -75,6 +77,7 @@ impl<S, B: PartialEq, E> Fork<S, B, E> {
             connecting: None,
             reason: ReasonCode::NotRegistered,
             error: None,
+            is_fallback: false,
             outputs: VecDeque::new(),
         };
         fork.begin_step();
@@ -103,7 +106,7 @@ impl<S, B: PartialEq, E> Fork<S, B, E> {
             }
             ForkInput::Failed(reason, error) if stops_all(reason) => self.stop(reason, Some(error)),
             ForkInput::Failed(reason, error) => {
-                if rank(reason) >= rank(self.reason) {
+                if rank(reason) >= rank(self.reason) || (self.is_fallback && is_refusal(reason)) {
                     self.reason = reason;
                     self.error = Some(error);
                 }
@@ -111,6 +114,12 @@ impl<S, B: PartialEq, E> Fork<S, B, E> {
             ForkInput::Idle => self.end_branches(State::EndingStep),
             ForkInput::Cancelled(reason) => self.stop(reason, None),
         }
+    }
+
+    /// Marks the step that has just been placed as the fallback of the earlier ones. The call has been forwarded there, so
+    /// the caller is told its refusal, even if a phone has rung before.
+    pub fn mark_fallback(&mut self) {
+        self.is_fallback = true;
     }
 
     /// The next action.
@@ -181,9 +190,13 @@ fn stops_all(reason: ReasonCode) -> bool {
 fn rank(reason: ReasonCode) -> (bool, bool, bool) {
     (
         reason == ReasonCode::NoAnswer,
-        matches!(reason, ReasonCode::Busy | ReasonCode::Declined),
+        is_refusal(reason),
         reason != ReasonCode::NotRegistered,
     )
+}
+
+fn is_refusal(reason: ReasonCode) -> bool {
+    matches!(reason, ReasonCode::Busy | ReasonCode::Declined)
 }
 
 #[cfg(test)]

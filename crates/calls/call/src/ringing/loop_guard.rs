@@ -112,6 +112,16 @@ impl<K: Key> LoopGuard<K> {
         }
     }
 
+    /// Notes that a later call from the same caller has taken this one's place in its room. The call still counts after its
+    /// end, or a loop through a shared room would never have two calls at once.
+    pub(super) fn note_displacement(&mut self, slot: K) {
+        if let Some(parties) = self.parties.get(slot)
+            && let Some(group) = self.groups.get_mut(parties)
+        {
+            group.displaced += 1;
+        }
+    }
+
     /// The time at which [`Self::expire`] is due.
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         self.next_check
@@ -146,6 +156,8 @@ impl<K: Key> LoopGuard<K> {
 #[derive(Default)]
 struct Group<K> {
     ringing: HashSet<K>,
+    /// The number of calls that later ones have displaced since a callee has last responded.
+    displaced: usize,
     /// The number of calls that may ring beyond [`INITIAL_LIMIT`], because callees answer.
     allowance: usize,
     queue: VecDeque<K>,
@@ -196,7 +208,7 @@ impl<K: Key> Group<K> {
     fn admit(&mut self, slot: K, may_queue: bool, now: Instant) -> Admission {
         // An echo must be counted, even if cancelled calls have left room for it.
         let awaits_echo = may_queue && self.probes.size > 0;
-        let has_room = self.ringing.len() < INITIAL_LIMIT + self.allowance;
+        let has_room = self.ringing.len() + self.displaced < INITIAL_LIMIT + self.allowance;
         if self.queue.is_empty() && has_room && !awaits_echo {
             self.ringing.insert(slot);
             return Admission::Ring;
@@ -233,6 +245,7 @@ impl<K: Key> Group<K> {
             Response::Rejection => self.queue.pop_front().into_iter().collect(),
         };
         self.probes = Probes::default();
+        self.displaced = 0;
         self.stalled_since = Some(now);
         self.ringing.extend(&released);
         released
@@ -458,5 +471,29 @@ mod tests {
         let (mut bench, _) = Bench::at_limit();
         bench.call("ann", false, Admission::Refuse);
         bench.call("bob", false, Admission::Ring);
+    }
+
+    #[test]
+    fn loop_whose_calls_displace_each_other_ends() {
+        let (mut bench, mut ringing) = Bench::at_limit();
+        let mut latest = ringing.pop().expect("a call");
+        let displace = |bench: &mut Bench, slot| {
+            bench.guard.note_displacement(slot);
+            bench.guard.abandon(slot);
+        };
+        for slot in ringing {
+            displace(&mut bench, slot);
+        }
+        for echoes in 0..=LOOP_ECHOES {
+            let next = bench.call("ann", true, Admission::Queue);
+            displace(&mut bench, std::mem::replace(&mut latest, next));
+            let expired = bench.wait(QUIET_TIME);
+            let expected = if echoes < LOOP_ECHOES {
+                expired.released
+            } else {
+                expired.refused
+            };
+            assert_eq!(expected, [next]);
+        }
     }
 }

@@ -214,11 +214,21 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
         self.moving.remove(caller);
     }
 
-    /// A call has ended, or goes on at another gateway.
-    pub fn handle_end(&mut self, caller: K) {
-        self.stop(caller);
+    /// A later call from the same caller has taken this one's place in its room. [`Self::handle_end`] follows. There is no
+    /// output.
+    pub fn handle_displacement(&mut self, caller: K) {
+        self.loop_guard.note_displacement(caller);
+    }
+
+    /// A call has ended, or goes on at another gateway. Returns the order of a transfer whose target was still ringing.
+    pub fn handle_end(&mut self, caller: K) -> Option<T> {
+        let purpose = self.stop(caller);
         let target = self.moving.remove(caller);
         self.outputs.extend(target.map(RingsOutput::Dismiss));
+        let Purpose::Transfer(order) = purpose? else {
+            return None;
+        };
+        Some(order)
     }
 
     /// Starts some queued rings, to see whether they lead back here. Returns the callers whose rings have done so. Each must
@@ -267,15 +277,14 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
             .push_back(RingsOutput::Start(caller, self.sequence, steps));
     }
 
-    fn stop(&mut self, caller: K) {
-        if self
-            .rings
-            .remove(caller)
-            .is_some_and(|ring| !ring.state.is_queued())
-        {
+    /// Returns the purpose of the ring that has stopped.
+    fn stop(&mut self, caller: K) -> Option<Purpose<T>> {
+        self.loop_guard.abandon(caller);
+        let ring = self.rings.remove(caller)?;
+        if !ring.state.is_queued() {
             self.outputs.push_back(RingsOutput::Cancel(caller));
         }
-        self.loop_guard.abandon(caller);
+        Some(ring.purpose)
     }
 
     /// Starts the queued rings that the response to this caller has shown to be no loop.

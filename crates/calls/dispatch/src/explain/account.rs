@@ -32,7 +32,7 @@ fn deleted_trunk<'a>(search: &Search<'a>) -> Option<&'a TrunkId> {
 
 /// A further sentence, if the rule calls phones.
 pub(super) fn callees(search: &Search<'_>) -> Option<String> {
-    let rule = search.routed.rule()?;
+    let rule = search.routed.last_rule()?;
     let called = quoted(search.call.called);
     let built_in = BuiltInRule::of(rule.id.as_str());
     if let Some(BuiltInRule::DialOut | BuiltInRule::Emergency) = built_in

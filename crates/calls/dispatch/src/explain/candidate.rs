@@ -15,11 +15,11 @@ pub struct Candidate {
     pub id: String,
     /// Empty if the object has no name.
     pub name: String,
-    /// `chosen`, `outranked`, `not-reached`, or the code of the first failed predicate.
+    /// `chosen`, `on-the-way`, `outranked`, `not-reached`, or the code of the first failed predicate.
     pub outcome: &'static str,
     /// Every predicate that the call fails.
     pub failed: Vec<FailedPredicate>,
-    /// The outcome in words; empty for the chosen candidate.
+    /// The outcome in words; empty for the chosen candidate, and for a rule at which the call continues.
     pub detail: String,
 }
 
@@ -33,6 +33,7 @@ impl Candidate {
         };
         let (outcome, detail) = match (failed.first(), chosen) {
             (_, Some(chosen)) if chosen.id() == subject.id() => ("chosen", String::new()),
+            _ if is_on_way(subject, routed) => ("on-the-way", String::new()),
             (Some(first), _) => (first.code, compared.text()),
             (None, Some(chosen)) => (
                 "outranked",
@@ -52,6 +53,14 @@ impl Candidate {
             detail,
         }
     }
+}
+
+fn is_on_way(subject: Subject<'_>, routed: &Routed) -> bool {
+    routed
+        .hops()
+        .iter()
+        .filter_map(|hop| hop.next_rule.as_ref())
+        .any(|id| id.as_str() == subject.id())
 }
 
 /// The first criterion of the matcher's order in which the chosen candidate is better.

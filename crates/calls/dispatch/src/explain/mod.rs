@@ -11,12 +11,11 @@ mod remedy;
 mod search;
 mod subject;
 mod text;
+mod way;
 
 pub use candidate::Candidate;
 pub use predicate::FailedPredicate;
 pub use text::{label, list, quoted};
-
-use tandem_model::ReasonCode;
 
 use search::Search;
 
@@ -66,48 +65,29 @@ fn cause(search: &Search<'_>) -> String {
         None => "The call needs no trunk (sip.calls_without_trunk)".to_owned(),
     };
     let admitted = account::admission(search).unwrap_or(admitted);
-    let rule = routed
-        .rule()
-        .map(|rule| label(rule.id.as_str(), &rule.spec.name));
-    let rule = rule.unwrap_or_default();
-    let callback = routed
-        .rule()
-        .and_then(policies::callback)
-        .unwrap_or_default();
-    if let Verdict::Enter(taking) = &routed.decision.verdict
-        && let Some(status) = policies::refusal(taking)
-    {
-        return format!("{admitted}, and rule {rule}{callback} refuses it with {status}.");
-    }
-    match (&routed.decision.verdict, &routed.room) {
-        (Verdict::Enter(taking), Some(room)) => {
-            let callees = account::callees(search).unwrap_or_default();
-            let parties = policies::parties(taking);
-            format!(
-                "{admitted}, and rule {rule}{callback} sends it to room {room:?}.{callees}{parties}"
-            )
+    match &routed.decision.verdict {
+        Verdict::Enter(_) => routed
+            .way()
+            .map(|way| way::cause(search, way, &admitted))
+            .unwrap_or_default(),
+        Verdict::AskPin(rule) => {
+            let rule = label(rule.id.as_str(), &rule.spec.name);
+            format!("{admitted}, and rule {rule} asks for a PIN.")
         }
-        (Verdict::Enter(_), None) if routed.reason() == Some(ReasonCode::OpenRelay) => format!(
-            "{admitted} without a password or an address of its own, so rule {rule} does not forward it to the dialled number."
-        ),
-        (Verdict::Enter(_), None) => format!(
-            "{admitted}, but rule {rule} makes no valid room name from its prefix and the number."
-        ),
-        (Verdict::AskPin(_), _) => format!("{admitted}, and rule {rule} asks for a PIN."),
-        (Verdict::Challenge, _) => {
+        Verdict::Challenge => {
             format!("{admitted} only with digest credentials, and answers 407 without them.")
         }
-        (Verdict::Refuse(Refusal::WrongPin), _) => {
+        Verdict::Refuse(Refusal::WrongPin) => {
             format!("{admitted}, but no rule that matches it has the dialled PIN.")
         }
-        (Verdict::Refuse(_), _) if search.needs_trunk() => format!(
+        Verdict::Refuse(_) if search.needs_trunk() => format!(
             "No inbound trunk admits the call from {} at {} to {}. {}",
             quoted(search.call.caller),
             search.call.source.to_canonical(),
             quoted(search.call.called),
             nearest_miss(&search.trunks, "inbound trunk"),
         ),
-        (Verdict::Refuse(_), _) => format!(
+        Verdict::Refuse(_) => format!(
             "{admitted}, but no dispatch rule takes it. {}",
             nearest_miss(&search.rules, "dispatch rule"),
         ),

@@ -1,6 +1,8 @@
-//! The sentences of an explanation that concern callbacks, refusals, weights and bots.
+//! The sentences of an explanation that concern callbacks, refusals, weights, bots and menus.
 
-use tandem_model::{DispatchRule, Fallback, RoutingPolicy, StreamSpec, VoicePolicy};
+use tandem_model::{
+    DispatchRule, Fallback, MenuPolicy, MenuPrompt, RoutingPolicy, StreamSpec, VoicePolicy,
+};
 
 use super::quoted;
 
@@ -28,6 +30,7 @@ pub(super) fn parties(rule: &DispatchRule) -> String {
         routing.and_then(weights),
         attributes.stream().map(stream),
         attributes.voice_policy().and_then(voice),
+        attributes.menu_policy().map(menu),
     ];
     sentences.into_iter().flatten().collect()
 }
@@ -60,6 +63,16 @@ fn stream(stream: &StreamSpec) -> String {
     match stream.listen {
         Some(_) => format!(" A stream to {url} listens to the call."),
         None => format!(" A stream to {url} talks to the caller."),
+    }
+}
+
+fn menu(policy: &MenuPolicy) -> String {
+    match policy.prompt() {
+        MenuPrompt::Text(text) => format!(" Its menu says {}.", quoted(text)),
+        MenuPrompt::File(url) => format!(
+            " Its menu plays {}.",
+            quoted(&url.without_tokens().to_string())
+        ),
     }
 }
 

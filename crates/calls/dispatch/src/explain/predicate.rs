@@ -10,7 +10,7 @@ use std::rc::Rc;
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{
     ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, NumberBlock, PhoneNumber, RuleDirection,
-    TrunkId, normalize,
+    TrunkId, attribute, normalize,
 };
 
 use super::subject::Subject;
@@ -41,6 +41,7 @@ pub struct FailedPredicate {
 pub(super) enum Mismatch {
     Outbound,
     Idle,
+    TargetOnly,
     NoTrunk,
     Trunk,
     Number,
@@ -132,6 +133,7 @@ impl<'a> Comparison<'a> {
                 Mismatch::Outbound,
                 rule.direction() == RuleDirection::Outbound,
             );
+            note(Mismatch::TargetOnly, rule.spec.is_target_only());
             let ids = subject.trunk_ids();
             let is_for_accounts = ids.iter().any(|id| id.as_str() == ACCOUNTS_TRUNK);
             match values.trunk {
@@ -197,7 +199,7 @@ impl<'a> Comparison<'a> {
             Mismatch::Trunk if self.missing_trunk().is_some() => 1,
             Mismatch::Source | Mismatch::Caller | Mismatch::CallerPattern => 2,
             Mismatch::Number | Mismatch::Trunk => Self::OTHER_NUMBER,
-            Mismatch::Idle | Mismatch::Outbound => 2 * Self::OTHER_NUMBER,
+            Mismatch::Idle | Mismatch::TargetOnly | Mismatch::Outbound => 2 * Self::OTHER_NUMBER,
         };
         self.mismatches.iter().map(weight).sum()
     }
@@ -257,6 +259,15 @@ impl<'a> Comparison<'a> {
                 "numbers",
                 "it has lost its last number, and takes no call",
                 format!("add {} to numbers of {subject}", quoted(values.called())),
+            ),
+            Mismatch::TargetOnly => without_values(
+                "target-only",
+                "attributes",
+                "it is only a target of other rules, and matches no call by itself",
+                format!(
+                    "remove the attribute {} of {subject}",
+                    attribute::TARGET_ONLY
+                ),
             ),
             Mismatch::NoTrunk => without_values(
                 "trunk-required",

@@ -15,7 +15,7 @@ use super::predicate::{Comparison, Mismatch, has};
 use super::quoted;
 use super::search::Search;
 use super::subject::Subject;
-use crate::{Attempt, PinInput, Refusal, Routed, Routing, Verdict};
+use crate::{Attempt, PinInput, Refusal, Routed, Routing, Verdict, WayInput};
 
 /// The maximum number of trunks, and of rules, whose change is tried.
 const MAX_TRIED: usize = 8;
@@ -36,7 +36,9 @@ pub(super) fn remedy(search: &Search<'_>) -> String {
         return sentences(&rule_steps(search));
     }
     // `|_| true` lets the caller pass the challenge, to find the steps that it needs after that.
-    let routed = search.routing.route(&search.call, |_| true);
+    let routed = search
+        .routing
+        .route(&search.call, &WayInput::default(), |_| true);
     sentences(&steps_after_trunk(&Search::new(
         search.routing,
         &search.call,
@@ -101,25 +103,8 @@ fn steps_after_trunk(search: &Search<'_>) -> Vec<String> {
 
 fn rule_steps(search: &Search<'_>) -> Vec<String> {
     match &search.routed.decision.verdict {
-        Verdict::Enter(rule) if search.routed.reason() == Some(ReasonCode::RefusedByRule) => {
-            vec![format!(
-                "remove the attribute tandem.route.refuse of {}",
-                Subject::Rule(rule)
-            )]
-        }
-        Verdict::Enter(_) if search.routed.reason() == Some(ReasonCode::OpenRelay) => {
-            vec![format!(
-                "if the caller is your PBX, give its trunk a password, or list {} in allowed_addresses",
-                search.values.source()
-            )]
-        }
-        Verdict::Enter(rule) if search.routed.room.is_none() => {
-            vec![format!(
-                "shorten room_prefix of {}, or give it a fixed room",
-                Subject::Rule(rule)
-            )]
-        }
-        Verdict::Enter(_) | Verdict::AskPin(_) | Verdict::Challenge => Vec::new(),
+        Verdict::Enter(_) => Vec::from_iter(way_step(search)),
+        Verdict::AskPin(_) | Verdict::Challenge => Vec::new(),
         Verdict::Refuse(Refusal::WrongPin) => {
             let rule = search
                 .rules
@@ -144,6 +129,28 @@ fn rule_steps(search: &Search<'_>) -> Vec<String> {
             }
         }
     }
+}
+
+/// The step for a call that a rule has taken, but that fails on its way.
+fn way_step(search: &Search<'_>) -> Option<String> {
+    let reason = search.routed.reason()?;
+    let rule = Subject::Rule(search.routed.last_rule()?);
+    Some(if reason == ReasonCode::RefusedByRule {
+        format!("remove the attribute tandem.route.refuse of {rule}")
+    } else if reason == ReasonCode::OpenRelay {
+        format!(
+            "if the caller is your PBX, give its trunk a password, or list {} in allowed_addresses",
+            search.values.source()
+        )
+    } else if reason == ReasonCode::BadRoomName {
+        format!("shorten room_prefix of {rule}, or give it a fixed room")
+    } else if reason == ReasonCode::WrongPin {
+        format!("dial the PIN of {rule}, then #")
+    } else if reason == ReasonCode::OutsideRegions {
+        format!("add a region of the call to the target of {rule}")
+    } else {
+        reason.remedy().trim_end_matches('.').to_owned()
+    })
 }
 
 fn steps(compared: &Comparison<'_>) -> Vec<String> {
@@ -208,7 +215,7 @@ fn try_object(search: &Search<'_>, object: Object, steps: Vec<String>) -> Option
         ..search.call
     };
     // `|_| true` assumes that the caller knows the trunk's password. `steps_after_trunk` makes that a step of its own.
-    let routed = routing.route(&call, |_| true);
+    let routed = routing.route(&call, &WayInput::default(), |_| true);
     Some(Trial {
         steps,
         routing,
@@ -239,7 +246,11 @@ fn amended(compared: &Comparison<'_>) -> Option<Object> {
                 sources.push(AllowedAddress::try_new(&values.source().to_string()).ok()?)
             }
             Mismatch::Trunk => trunk_ids.push(values.trunk?.clone()),
-            Mismatch::Outbound | Mismatch::Idle | Mismatch::NoTrunk | Mismatch::Pin => return None,
+            Mismatch::Outbound
+            | Mismatch::Idle
+            | Mismatch::TargetOnly
+            | Mismatch::NoTrunk
+            | Mismatch::Pin => return None,
         }
     }
     Some(match *subject {

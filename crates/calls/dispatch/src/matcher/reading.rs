@@ -2,8 +2,9 @@
 
 use std::borrow::Cow;
 use std::net::IpAddr;
+use std::sync::Arc;
 
-use tandem_model::{InboundTrunk, normalize};
+use tandem_model::{DispatchRule, InboundTrunk, normalize};
 
 use super::Matcher;
 use crate::formats::{
@@ -128,7 +129,7 @@ impl Matcher {
         &self.number_headers
     }
 
-    /// Whether `requested`, the user of the Request-URI, routes the call further than the user of To does.
+    /// Whether `requested`, the user of the Request-URI, routes the call further than the user of To does, or is the number that a PBX dials.
     fn prefers(&self, requested: &str, call: &Attempt<'_>) -> bool {
         // Nearly all calls end here, without a look-up.
         if requested.is_empty() || requested == call.called {
@@ -138,17 +139,31 @@ impl Matcher {
             called: requested,
             ..*call
         };
-        self.progress(&retargeted) > self.progress(call)
+        let of_to = self.progress(call);
+        // Such a rule takes any To, but a proxy that retargets the call rewrites only its Request-URI (RFC 3261 §16.6).
+        // That of a registered line has a name in place of a number.
+        if of_to == Progress::Decided && self.dials_out(call) {
+            return normalize(requested).starts_with('+') && self.dials_out(&retargeted);
+        }
+        self.progress(&retargeted) > of_to
+    }
+
+    fn dials_out(&self, call: &Attempt<'_>) -> bool {
+        matches!(self.verdict_with_credentials(call), Verdict::Enter(rule) | Verdict::AskPin(rule) if rule.spec.forwards_to_dialled())
     }
 
     /// Assumes the trunk's credentials, so that the INVITE before a challenge is read like the one after it.
-    fn progress(&self, call: &Attempt<'_>) -> Progress {
+    fn verdict_with_credentials(&self, call: &Attempt<'_>) -> Verdict<&Arc<DispatchRule>> {
         let trunk = self.evaluate(call).trunk;
         let authenticated = Attempt {
             authenticated: trunk.map(|trunk| &trunk.id),
             ..*call
         };
-        match self.evaluate(&authenticated).verdict {
+        self.evaluate(&authenticated).verdict
+    }
+
+    fn progress(&self, call: &Attempt<'_>) -> Progress {
+        match self.verdict_with_credentials(call) {
             Verdict::Refuse(Refusal::NoTrunk) => Progress::Unknown,
             Verdict::Refuse(Refusal::SourceNotAllowed) => Progress::OtherSource,
             Verdict::Refuse(Refusal::NoRule) => Progress::LacksRule,

@@ -5,3 +5,4 @@ mod numbers;
 mod placement;
 mod projects;
 mod route_sets;
+mod ways;

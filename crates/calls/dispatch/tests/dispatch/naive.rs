@@ -7,7 +7,9 @@ use tandem_catalog::{
     Actor, ClusterCatalog, Command, Draft, Facts, Object, ProjectCatalog, decide, plan,
 };
 use tandem_dispatch::directory::NumberDirectory;
-use tandem_dispatch::{Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict};
+use tandem_dispatch::{
+    Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict, WayInput,
+};
 use tandem_model::{
     AllowedAddress, CallerPattern, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
     InboundTrunk, InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, RoomName, RoomOptions,
@@ -375,7 +377,7 @@ fn naive(catalog: &ProjectCatalog, setting: CallsWithoutTrunk, attempt: &Attempt
 
 /// The predicates of an explanation are computed apart from the index, and must agree with it.
 fn check_explanation(routing: &Routing, attempt: &Attempt<'_>) {
-    let routed = routing.decide(attempt);
+    let routed = routing.retrace(attempt, Timestamp::default(), &[]);
     let explanation = routing.explain(attempt, &routed);
     let is_challenged = routed.decision.verdict == Verdict::Challenge;
     for candidate in &explanation.candidates {
@@ -395,7 +397,7 @@ fn check_explanation(routing: &Routing, attempt: &Attempt<'_>) {
 
 /// The first rule in the directory that fits a call is the one that the matcher chooses.
 fn check_directory(routing: &Routing, attempt: &Attempt<'_>) {
-    let routed = routing.route(attempt, |_| true);
+    let routed = routing.route(attempt, &WayInput::default(), |_| true);
     let Some(trunk) = routed.trunk() else {
         return;
     };
@@ -508,7 +510,10 @@ fn index_agrees_with_linear_matcher() {
                     "seed {seed}: {attempt:?}"
                 );
                 assert_eq!(
-                    routing.decide(&attempt).decision.verdict,
+                    routing
+                        .retrace(&attempt, Timestamp::default(), &[])
+                        .decision
+                        .verdict,
                     expected,
                     "seed {seed}"
                 );

@@ -215,10 +215,11 @@ impl Cluster {
         let Recipient {
             project, numbers, ..
         } = self.recipient(call);
-        let routed = self
-            .0
-            .of_project(project)
-            .decide(&numbers.of(&call.attempt()));
+        let routed = self.0.of_project(project).retrace(
+            &numbers.of(&call.attempt()),
+            Timestamp::default(),
+            &[],
+        );
         (project, routed.trunk().map(|trunk| trunk.id.clone()))
     }
 }

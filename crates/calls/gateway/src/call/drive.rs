@@ -26,7 +26,7 @@ use super::inbound::continuation;
 use super::media::trace;
 use super::outbound::{early_media, responses};
 use super::part::Part;
-use super::room::conference;
+use super::room::{conference, redispatch};
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
 use super::{beep, machine, next_hop};
@@ -233,7 +233,11 @@ impl LiveCall {
                 fail_point("hang-up", &self.id);
                 self.send_bye(reason, cx);
             }
-            Output::Play(prompt) => self.media.play(prompt, cx.node()),
+            Output::Play(prompt) => {
+                // The former room of a call that continues at another rule would hear its PIN, and record it.
+                redispatch::leave_room(self, cx.services);
+                self.media.play(prompt, cx.node());
+            }
             Output::CheckPin(pin) => {
                 return Some(Input::PinChecked(self.check_pin(pin.as_deref(), cx)));
             }

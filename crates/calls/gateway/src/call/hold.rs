@@ -34,6 +34,8 @@ pub(crate) struct CallHold {
     is_waiting: bool,
     /// Whether the call's script talks with the peer, which then does not wait.
     is_attended: bool,
+    /// Whether the peer is given the early media of its callee, which the ringback of a wait must not drown.
+    has_early_media: bool,
     /// Whether the peer is a callee that must not hear its caller yet.
     is_screened: bool,
     /// The spoken announcement of the wait policy; `None` until it has been asked for.
@@ -191,6 +193,10 @@ impl CallHold {
         self.is_attended = is_attended;
     }
 
+    pub(super) fn set_early_media(&mut self, has_early_media: bool) {
+        self.has_early_media = has_early_media;
+    }
+
     pub(super) fn set_screened(&mut self, is_screened: bool) {
         self.is_screened = is_screened;
     }
@@ -231,7 +237,9 @@ impl CallHold {
         match &self.music {
             Some(name) => Playing::Hold(name.clone()),
             None if self.is_screened => Playing::Silence,
-            None if self.is_waiting && !self.is_attended => Playing::WaitPolicy,
+            None if self.is_waiting && !self.is_attended && !self.has_early_media => {
+                Playing::WaitPolicy
+            }
             None if is_held_by_other => Playing::Hold(WaitPolicy::BUILT_IN_SOUND.into()),
             None => Playing::Nothing,
         }

@@ -79,11 +79,12 @@ impl LiveCall {
         for part in restored.parts.iter_mut() {
             part.restore(saved, restored.began);
         }
+        let repeats = restored.profile().rings_again();
         if let Call::Inbound(inbound) = &mut restored.state_machine
             && let Some(offset) = saved.parts.ringing_since_ms
             && let Some(since) = restored.began.checked_add(Duration::from_millis(offset))
         {
-            inbound.resume_ringing(since);
+            inbound.resume_callees(since, repeats);
         }
         restored
     }
@@ -223,8 +224,9 @@ fn ringing_since_ms(call: &Call, began: Instant) -> Option<u64> {
     let Call::Inbound(inbound) = call else {
         return None;
     };
-    let offset = inbound.ringing_since()?.saturating_duration_since(began);
-    offset.as_millis().try_into().ok()
+    let since = inbound.waiting_since().unwrap_or(began);
+    let offset = since.saturating_duration_since(began).as_millis();
+    offset.try_into().ok().filter(|_| inbound.awaits_callees())
 }
 
 /// The target of a redirection has never had the credentials of the outbound trunk, and does not get them now.

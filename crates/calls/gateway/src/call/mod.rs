@@ -56,7 +56,7 @@ pub(crate) mod transfer;
 pub(crate) mod wait;
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_call::{Call, InboundCall, OutboundCall};
 use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode, attribute};
@@ -342,6 +342,8 @@ struct Inbound {
     /// Present while a call that continues at `rule` is still in the room of this former one.
     rule_of_room: Option<Arc<DispatchRule>>,
     routing: CallRouting,
+    /// How long a caller that a former rule has answered waits for an agent, if its present rule has no wait policy.
+    agent_timeout: Option<Duration>,
     /// The request to enter the room, until its answer has come. It is repeated if the identity is taken.
     pending_join: Option<Box<Join>>,
 }

@@ -129,7 +129,13 @@ impl<'a> CallProfile<'a> {
 
     pub(super) fn wait_policy(&self) -> Option<WaitPolicy> {
         match self.side {
-            Side::Inbound(inbound) => inbound.rule.spec.attributes.wait_policy().cloned(),
+            Side::Inbound(inbound) => inbound
+                .rule
+                .spec
+                .attributes
+                .wait_policy()
+                .cloned()
+                .or_else(|| inbound.implied_wait()),
             // The API has refused requests with a malformed policy.
             Side::Outbound(outbound) => {
                 WaitPolicy::of(&outbound.request().participant.attributes).ok()?

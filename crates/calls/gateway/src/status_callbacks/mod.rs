@@ -91,11 +91,12 @@ pub(crate) fn report_loss(
 
 fn policy_of_rule(record: &CallRecord, services: &Services) -> Option<VoicePolicy> {
     let catalog = services.plane.catalog_of(record.id.project());
-    let rule = catalog.dispatch_rule(record.verdict.as_ref()?.rule.as_ref()?)?;
+    let first = catalog.dispatch_rule(record.verdict.as_ref()?.rule.as_ref()?)?;
+    let rule = tandem_dispatch::rule_after(&catalog, first.clone(), &record.details.way);
     services
         .plane
         .vault()
-        .open_rule(rule)
+        .open_rule(&rule)
         .spec
         .attributes
         .voice_policy()

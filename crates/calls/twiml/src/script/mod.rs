@@ -456,7 +456,7 @@ impl Script {
 
     fn complete_gather(&mut self, gathering: Gathering) {
         if let Some(key) = gathering.menu_choice() {
-            // The repetitions of the menu are not verbs that an author has missed.
+            // Otherwise the timeline would list the menu's repetitions as verbs that were not reached.
             self.verbs.clear();
             self.leave_rule(Action::LeaveMenu(Some(key)));
         } else if let Some((target, trigger)) =

@@ -108,6 +108,7 @@ fn kind_to_wire(kind: SecretKind) -> wire::SecretKind {
         SecretKind::RuleUrl(UrlAttribute::VoiceFallback) => wire::SecretKind::VoiceFallbackUrl,
         SecretKind::RuleUrl(UrlAttribute::VoiceStatus) => wire::SecretKind::VoiceStatusUrl,
         SecretKind::RuleUrl(UrlAttribute::Twiml) => wire::SecretKind::TwimlUrls,
+        SecretKind::RuleUrl(UrlAttribute::MenuPrompt) => wire::SecretKind::MenuPromptUrl,
     }
 }
 

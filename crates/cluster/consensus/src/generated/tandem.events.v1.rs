@@ -669,6 +669,7 @@ pub enum SecretKind {
     VoiceStatusUrl = 13,
     TwimlUrls = 14,
     VoiceFallbackUrl = 15,
+    MenuPromptUrl = 16,
 }
 impl SecretKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -693,6 +694,7 @@ impl SecretKind {
             Self::VoiceStatusUrl => "SECRET_KIND_VOICE_STATUS_URL",
             Self::TwimlUrls => "SECRET_KIND_TWIML_URLS",
             Self::VoiceFallbackUrl => "SECRET_KIND_VOICE_FALLBACK_URL",
+            Self::MenuPromptUrl => "SECRET_KIND_MENU_PROMPT_URL",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -714,6 +716,7 @@ impl SecretKind {
             "SECRET_KIND_VOICE_STATUS_URL" => Some(Self::VoiceStatusUrl),
             "SECRET_KIND_TWIML_URLS" => Some(Self::TwimlUrls),
             "SECRET_KIND_VOICE_FALLBACK_URL" => Some(Self::VoiceFallbackUrl),
+            "SECRET_KIND_MENU_PROMPT_URL" => Some(Self::MenuPromptUrl),
             _ => None,
         }
     }

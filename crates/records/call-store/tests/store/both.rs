@@ -62,6 +62,14 @@ fn full_record() -> CallRecord {
         notices: vec![ReasonCode::ForeignMedia],
         former_sip_call_ids: vec!["former@carrier.test".into()],
         details: CallDetails {
+            way: vec![tandem_model::RuleHop {
+                time: tandem_model::Timestamp { unix_nanos: 7 },
+                rule: tandem_model::DispatchRuleId::from_random(1),
+                rule_name: "day".into(),
+                exit: tandem_model::RuleExit::Closed,
+                target: "agent:night".into(),
+                next_rule: None,
+            }],
             other_parties: PartyNumbers::from_map([(&"+4930777".to_owned(), &true)]),
             from_uri: Some("sip:030123@carrier.test".into()),
             to_uri: Some("sip:100@tandem.test".into()),

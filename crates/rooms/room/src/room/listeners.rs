@@ -154,7 +154,7 @@ impl Room {
 
     /// Treats a caller like one that has just joined, with the wait policy that its attributes have now. Agents and streams
     /// do not count for it, because they have been withdrawn and are about to leave.
-    pub fn wait_anew(&mut self, participant: &ParticipantSid) {
+    pub fn restart_wait(&mut self, participant: &ParticipantSid) {
         let Some(index) = self.position(participant) else {
             return;
         };
@@ -162,7 +162,7 @@ impl Room {
             other.sid() != participant && !other.is_dependent() && other.is_attendant()
         });
         let caller = &mut self.participants[index];
-        caller.wait_anew(&mut self.outputs);
+        caller.restart_wait(&mut self.outputs);
         if has_person {
             caller.notify_heard(&mut self.outputs);
             caller.set_attended(true, &mut self.outputs);

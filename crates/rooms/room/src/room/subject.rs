@@ -12,6 +12,10 @@ use super::Room;
 use crate::participant::Participant;
 use crate::{Halt, HaltedRecordings, SavedRoom};
 
+/// Begin the lasting names of [`Subject::Call`] and [`Subject::CallSpeaker`].
+const CALL: &str = "call";
+const SPEAKER: &str = "speaker";
+
 /// The subject of a recording. The recording ends when the room no longer has it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Subject {
@@ -25,6 +29,18 @@ pub enum Subject {
     CallSpeaker(ParticipantSid),
     /// An answered call, while a recorder is in the room. It gets no recording of its own, but the announcement.
     RecordedCaller(ParticipantSid),
+}
+
+impl SavedRoom {
+    /// Whether the automatic recording of the call with this id has been paused or stopped.
+    #[must_use]
+    pub fn has_halted_recording_of(&self, call: &str) -> bool {
+        [CALL, SPEAKER].iter().any(|kind| {
+            self.halted_recordings
+                .get(&format!("{kind} {call}"))
+                .is_some()
+        })
+    }
 }
 
 impl Room {
@@ -129,8 +145,8 @@ impl Room {
             Subject::Room => return Some("room".to_owned()),
             Subject::Participant(sid) => ("participant", sid),
             Subject::Track(sid, _) => ("tracks", sid),
-            Subject::Call(sid) => ("call", sid),
-            Subject::CallSpeaker(sid) => ("speaker", sid),
+            Subject::Call(sid) => (CALL, sid),
+            Subject::CallSpeaker(sid) => (SPEAKER, sid),
             Subject::RecordedCaller(_) => return None,
         };
         let participant = &self.participants[self.position(sid)?];

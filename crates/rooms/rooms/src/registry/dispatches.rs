@@ -88,7 +88,7 @@ room.update(|room| room.replace_agents(agent_name, id, at))
                 room.set_attributes(&caller.participant, &change.attribute_pairs())?;
                 room.replace_agents(None, id, change.at);
                 add_configured(room, &config, &Attributes::new(), change.at);
-                room.wait_anew(&caller.participant);
+                room.restart_wait(&caller.participant);
                 room.set_description(&caller.participant, "", &change.metadata)
             })
         });

@@ -143,3 +143,20 @@ fn check(fork: &mut Phones, input: ForkInput<&'static str, &'static str>, expect
     let outputs: Vec<_> = std::iter::from_fn(|| fork.poll_output()).collect();
     assert_eq!(outputs, expected);
 }
+
+#[test]
+fn refusal_of_a_fallback_outranks_a_phone_that_has_rung() {
+    for (failure, reported) in [
+        (Busy, (Busy, Some("number"))),
+        (GatewaysAway, (NoAnswer, Some("ann"))),
+    ] {
+        let mut fork = ringing(2, &[]);
+        check(&mut fork, Failed(NoAnswer, "ann"), &[]);
+        check(&mut fork, Idle, &[End(vec![], NoAnswer)]);
+        check(&mut fork, Idle, &[Place(2)]);
+        fork.mark_fallback();
+        check(&mut fork, Failed(failure, "number"), &[]);
+        check(&mut fork, Idle, &[End(vec![], reported.0)]);
+        check(&mut fork, Idle, &[Report(Err(reported))]);
+    }
+}

@@ -4,17 +4,17 @@
 //! rule in place of the former one, and begins again with that rule's PIN, hours, routing callback and room. Its record
 //! lists these *hops*, and a gateway that takes the call over finds the present rule by following them again.
 
-use std::sync::Arc;
+use std::time::Duration;
 
-use tandem_call::Input;
-use tandem_call_log::CallRecord;
+use tandem_call::{AnswerPolicy, Input};
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::next_rule;
-use tandem_model::{DispatchRule, Fallback, ReasonCode, RuleExit, RuleHop};
+use tandem_model::{DispatchRule, Fallback, InboundTrunk, ReasonCode, RuleExit, RuleHop};
 
 use super::routing::{self, CallRouting};
-use crate::call::room::{events, redispatch};
+use crate::call::room::events;
 use crate::call::{CallContext, LiveCall, ringing};
+use crate::config::GatewayConfig;
 use crate::record;
 
 /// The next step of a call that has passed the PIN of its rule. `None` while it waits for its room.
@@ -28,7 +28,7 @@ pub(in crate::call) fn enter(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
         && inbound.routing.is_undecided()
         && spec.target_while_closed(tandem_telemetry::now()).is_some()
     {
-        return Some(take_exit(call, RuleExit::Closed, cx).unwrap_or_else(rejection));
+        return Some(leave_or_end(call, RuleExit::Closed, cx));
     }
     if let Some(input) = routing::begin(&mut call.sip(), cx) {
         return Some(input);
@@ -43,7 +43,16 @@ pub(in crate::call) fn enter(call: &mut LiveCall, cx: &mut CallContext<'_>) -> O
     } else {
         RuleExit::Forward
     };
-    Some(take_exit(call, exit, cx).unwrap_or_else(rejection))
+    Some(leave_or_end(call, exit, cx))
+}
+
+/// Takes an exit after which the call's rule has nothing left to offer, so the call ends if the target cannot take it.
+pub(in crate::call) fn leave_or_end(
+    call: &mut LiveCall,
+    exit: RuleExit,
+    cx: &mut CallContext<'_>,
+) -> Input {
+    take_exit(call, exit, cx).unwrap_or_else(rejection)
 }
 
 fn rejection(reason: ReasonCode) -> Input {
@@ -79,7 +88,9 @@ pub(in crate::call) fn redirect(
     name: Box<str>,
     cx: &mut CallContext<'_>,
 ) -> Input {
-    continue_at(call, RuleExit::Twiml, &Fallback::Rule(name), cx)
+    let owner = call.script.owner(call.profile());
+    ringing::dial::check_continuation(call.profile(), &owner, cx.services)
+        .and_then(|()| continue_at(call, RuleExit::Twiml, &Fallback::Rule(name), cx))
         .inspect_err(|reason| cx.services.notice(&call.id, *reason))
         .unwrap_or_else(Input::BotFailed)
 }
@@ -107,7 +118,7 @@ fn target(rule: &DispatchRule, exit: RuleExit, catalog: &ProjectCatalog) -> Opti
         return rule.spec.forwarding_to_rule().cloned();
     }
     let own = rule.spec.target(exit)?;
-    // The target may have been renamed since the call has got its rule. The stored rule then has the new name.
+    // The target may have been renamed since the call got its rule. The stored rule then has the new name.
     let is_stale = own
         .rule()
         .is_some_and(|name| catalog.target_rule(name).is_err());
@@ -144,7 +155,10 @@ fn continue_at(
     });
     let asks_pin = next.spec.pin.is_some();
     let former = std::mem::replace(&mut inbound.rule, plane.vault().open_rule(&next));
-    inbound.routing = CallRouting::at_target(asks_pin);
+    inbound.routing = CallRouting::from_target(&next);
+    if call.state_machine.is_answered() {
+        inbound.agent_timeout = agent_timeout(inbound.trunk.as_deref(), cx.config);
+    }
     if call.participant.exists() {
         inbound.rule_of_room.get_or_insert(former);
     }
@@ -155,29 +169,18 @@ fn continue_at(
         .from_headers
         .retain(|(name, value)| !filter.hides_attribute(name, value));
     events::room_bound(&mut call.sip(), &residency, cx);
+    ringing::stop_ringback(call.profile(), &call.media, cx);
     ringing::stop_callees(call.slot, cx);
     call.script.handle_move();
-    // A room would hear the PIN, and record it.
-    if asks_pin {
-        redispatch::leave_room(call, cx.services);
-    }
     Ok(Input::Continued { asks_pin })
 }
 
-/// The present rule of a call that has begun at `first`, and has made the hops in its record. Hops that today's rules no
-/// longer allow are skipped, because the call has its room and its verbs already.
-pub(super) fn replay(
-    first: Arc<DispatchRule>,
-    record: &CallRecord,
-    catalog: &ProjectCatalog,
-) -> Arc<DispatchRule> {
-    record.details.way.iter().fold(first, |rule, hop| {
-        let target = match &hop.next_rule {
-            Some(id) => Some(Fallback::Rule(id.as_str().into())),
-            None => rule.spec.target(hop.exit).cloned(),
-        };
-        target
-            .and_then(|target| next_rule(catalog, &rule, &target).ok())
-            .unwrap_or(rule)
-    })
+/// An answered caller hears ringback for as long as a new call would ring for its agent. `None` if that would be answered
+/// at once.
+pub(super) fn agent_timeout(
+    trunk: Option<&InboundTrunk>,
+    config: &GatewayConfig,
+) -> Option<Duration> {
+    let of_trunk = trunk.and_then(|trunk| trunk.spec.limits.ringing_timeout);
+    (config.answer == AnswerPolicy::WhenHeard).then(|| config.ringing_timeout_with(of_trunk))
 }

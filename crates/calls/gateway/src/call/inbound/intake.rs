@@ -503,6 +503,7 @@ impl Intake<'_> {
                 trunk: decision.trunk.clone(),
                 rule: cx.services.plane.vault().open_rule(rule),
                 rule_of_room: None,
+                agent_timeout: None,
                 routing: CallRouting::default(),
                 early: None,
                 pending_join: None,

@@ -10,8 +10,11 @@ use std::sync::Arc;
 
 use tandem_call::{Input, PinCheck};
 use tandem_call_log::VerdictRecord;
-use tandem_dispatch::{BuiltInRule, PinInput, Verdict};
-use tandem_model::{CallId, DispatchRule, DispatchRuleId, ReasonCode, attribute};
+use tandem_dispatch::{BuiltInRule, PinInput, Verdict, rule_after};
+use tandem_model::{
+    CallId, DestinationKind, DispatchRule, DispatchRuleId, ReasonCode, RuleDestination, WaitPolicy,
+    attribute,
+};
 use tandem_rtp_io::Media;
 use tandem_sip_proto::{Dialog, Flow, Reply, Transport};
 use tandem_telemetry::spans;
@@ -22,7 +25,7 @@ use super::media::{CallMedia, trace};
 use super::node::LocalNode;
 use super::options::CallProfile;
 use super::spans::note_decision;
-use super::{CallContext, Inbound, LiveCall, Side, ringing, second_leg};
+use super::{CallContext, Inbound, LiveCall, Side, ringing};
 use crate::record;
 use crate::saved_call::SavedCall;
 use crate::services::Services;
@@ -52,15 +55,15 @@ impl Inbound {
         });
         let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
         let first = rule.map_or_else(blank_rule, Arc::clone);
-        let present = continuation::replay(first, &saved.record, &catalog);
+        let present = rule_after(&catalog, first, &saved.record.details.way);
         let mut rule = plane.vault().open_rule(&present);
         let answer = &saved.info.route_answer;
+        let has_continued = !saved.record.details.way.is_empty();
         // The routing callback of a rule is asked after that rule's PIN, so it has yet to be asked.
         let routing = if saved.parts.has_passed_pin && answer.is_empty() {
             CallRouting::default()
-        } else if saved.entry.is_none() && answer.is_empty() && !saved.record.details.way.is_empty()
-        {
-            CallRouting::at_target(true)
+        } else if saved.entry.is_none() && answer.is_empty() && has_continued {
+            CallRouting::from_target(&rule)
         } else {
             CallRouting::resume(&mut rule, answer, &saved.record.id)
         };
@@ -71,10 +74,22 @@ impl Inbound {
             trunk: trunk.cloned(),
             rule,
             rule_of_room: None,
+            agent_timeout: continuation::agent_timeout(trunk.map(Arc::as_ref), node.config)
+                .filter(|_| has_continued),
             routing,
             early: None,
             pending_join: None,
         })
+    }
+
+    /// The wait policy for [`Self::agent_timeout`], if the destination of the call's rule is an agent.
+    pub(super) fn implied_wait(&self) -> Option<WaitPolicy> {
+        let policy = WaitPolicy {
+            timeout: Some(self.agent_timeout?),
+            ..WaitPolicy::default()
+        };
+        (RuleDestination::from_rule(&self.rule.spec).kind() == DestinationKind::Agent)
+            .then_some(policy)
     }
 }
 
@@ -126,9 +141,6 @@ impl LiveCall {
 
     /// Lets the peer hear the early media of its callee. A caller whose INVITE had no offer rings on.
     pub(super) fn pass_early_media(&mut self, cx: &mut CallContext<'_>) {
-        if !second_leg::hears_early_media(self.profile()) {
-            return;
-        }
         ringing::stop_ringback(self.profile(), &self.media, cx);
         if self.is_answered() {
             return;

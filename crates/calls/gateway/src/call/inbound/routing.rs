@@ -67,8 +67,8 @@ impl CallRouting {
     }
 
     /// The state of a call that has just continued at a target.
-    pub(super) fn at_target(asks_pin: bool) -> Self {
-        Self(if asks_pin {
+    pub(super) fn from_target(rule: &DispatchRule) -> Self {
+        Self(if rule.spec.pin.is_some() {
             State::AwaitsPinOfRule
         } else {
             State::Undecided

@@ -94,10 +94,14 @@ impl Callees<'_> {
     }
 
     fn of_policy(mut self, policy: &RingPolicy) -> RingSteps {
+        let alone = |call| RingStep::All(vec![call]);
+        let outside = |call| RingStep::Fallback(Box::new(call));
         let fallback = match &policy.fallback {
-            Some(Fallback::Account(name)) => self.named(name),
-            Some(Fallback::Number(number, trunk)) => self.fallback_number(number, trunk, policy),
-            Some(Fallback::Dialled(trunk)) => self.dialled_number(trunk),
+            Some(Fallback::Account(name)) => self.named(name).map(alone),
+            Some(Fallback::Number(number, trunk)) => {
+                self.fallback_number(number, trunk, policy).map(outside)
+            }
+            Some(Fallback::Dialled(trunk)) => self.dialled_number(trunk).map(outside),
             Some(Fallback::Agent(_) | Fallback::Room(_) | Fallback::Rule(_)) | None => None,
         };
         if policy.accounts.len() > 1 {
@@ -112,13 +116,12 @@ impl Callees<'_> {
             .filter_map(|name| self.catalog.accounts().named(name))
             .filter(|account| seen.insert(&account.id))
             .map(|account| self.account(account));
-        let alone = |call| RingStep::All(vec![call]);
         let mut steps: RingSteps = match policy.strategy {
             RingStrategy::All => vec![RingStep::All(calls.collect())],
             RingStrategy::InOrder => calls.map(alone).collect(),
             RingStrategy::One => vec![RingStep::One(calls.collect())],
         };
-        steps.extend(fallback.map(alone));
+        steps.extend(fallback);
         steps
     }
 

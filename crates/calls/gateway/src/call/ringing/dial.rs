@@ -6,7 +6,7 @@
 
 use tandem_call::Input;
 use tandem_call::ringing::Purpose;
-use tandem_model::{Dialtone, ReasonCode, attribute};
+use tandem_model::{Dialtone, ReasonCode, UsageLimits, attribute};
 use tandem_outbound::{Branch, RingStep};
 use tandem_rtp_io::Toward;
 use tandem_twiml::{Address, Dial, Document, Refer, ScriptError, Verb};
@@ -135,6 +135,8 @@ pub(in crate::call) fn check_document(
             check(call, dial, owner, node)
         } else if let Verb::Refer(refer) = verb {
             check_refer(call, refer, owner, node)
+        } else if verb.rule().is_some() {
+            check_continuation(call, owner, node.services).map_err(ScriptError::DialDenied)
         } else {
             continue;
         };
@@ -144,6 +146,27 @@ pub(in crate::call) fn check_document(
         }
     }
     outcome
+}
+
+/// Checks that the author of a call's verbs may send it to a rule. The calls that a rule places count for no API key, so a
+/// client with limits would escape them.
+pub(in crate::call) fn check_continuation(
+    call: CallProfile<'_>,
+    owner: &CallOwner,
+    services: &Services,
+) -> Result<(), ReasonCode> {
+    let unlimited = CallOwner {
+        key: owner.key.clone(),
+        ..call.call_owner()
+    };
+    let cluster = services.plane.cluster_catalog();
+    let has_limited_key = cluster.api_keys().get(&owner.key).is_some_and(|key| {
+        key.spec.limits.usage != UsageLimits::default() || !key.spec.limits.trunks.is_empty()
+    });
+    if *owner != unlimited || has_limited_key {
+        return Err(ReasonCode::DestinationNotAllowed);
+    }
+    Ok(())
 }
 
 /// Checks that a `<Dial>` of this owner could call somebody.

@@ -450,7 +450,14 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
     if let Some(handle) = cx.ringing.handles.remove(call.slot) {
         handle.stop(cause);
     }
-    cx.ringing.rings.handle_end(call.slot);
+    if reason == ReasonCode::DuplicateIdentity {
+        cx.ringing.rings.handle_displacement(call.slot);
+    }
+    let transfer = cx.ringing.rings.handle_end(call.slot);
+    // A call that goes on at another gateway has not given its transfer up.
+    if let Some(transfer) = transfer.filter(|_| reason != ReasonCode::TakenOver) {
+        transfer.abandon(&call.id, cx.services);
+    }
     carry_out(None, cx);
     let is_failed_target = (call.final_status != 200 || is_unusable_answer(reason))
         && matches!(&call.side, Side::Outbound(outbound) if outbound.is_referred());

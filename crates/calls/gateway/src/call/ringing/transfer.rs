@@ -19,7 +19,9 @@ use tandem_model::{
 };
 use tandem_outbound::{Branch, OutboundRequest, TransferError, TransferRequest, Transferred};
 use tandem_rtp_io::Toward;
-use tandem_sip_proto::{NameAddr, ReferRequest, RefusedNetworks, Replaces, Uri, reason_phrase};
+use tandem_sip_proto::{
+    NameAddr, ReferRequest, ReferTo, RefusedNetworks, Replaces, Uri, reason_phrase,
+};
 use tokio::sync::oneshot;
 
 use super::bridge;
@@ -31,6 +33,7 @@ use crate::call::room::{RoomParticipant, move_room};
 use crate::call::{CallContext, LiveCall, authority, second_leg};
 use crate::command::orders::TransferOrder;
 use crate::record::steps::transfer_status;
+use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::headers;
 
@@ -135,7 +138,7 @@ fn as_target(
     node: LocalNode<'_>,
 ) -> OutboundRequest {
     let mut request = in_place_of_referrer(request, callees);
-    add_referred_fields(&mut request, callees, refer);
+    add_referred_fields(&mut request, callees, &refer.to);
     if let Some(written) = &refer.referred_by {
         let value = headers::text(&callees.referred_by(written));
         request.dial.set_header("Referred-By", &value);
@@ -156,16 +159,14 @@ fn as_target(
 
 /// Adds the header fields of Refer-To. The target may be a phone, so the referrer sets only those that a rule could pass
 /// on, and the `Require` that belongs to a Replaces.
-fn add_referred_fields(request: &mut OutboundRequest, callees: &Callees<'_>, refer: &ReferRequest) {
+fn add_referred_fields(request: &mut OutboundRequest, callees: &Callees<'_>, target: &ReferTo) {
     let mut len = 0;
-    let (allowed, dropped): (Vec<_>, Vec<_>) =
-        refer.to.headers.iter().partition(|(name, value)| {
-            len += name.len() + value.len();
-            !request.is_emergency
-                && len <= InheritedFields::MAX_LEN
-                && (InheritedFields::check_name(name).is_ok()
-                    || name.eq_ignore_ascii_case("Require"))
-        });
+    let (allowed, dropped): (Vec<_>, Vec<_>) = target.headers.iter().partition(|(name, value)| {
+        len += name.len() + value.len();
+        !request.is_emergency
+            && len <= InheritedFields::MAX_LEN
+            && (InheritedFields::check_name(name).is_ok() || name.eq_ignore_ascii_case("Require"))
+    });
     if !dropped.is_empty() {
         let call = callees.call.id;
         tracing::debug!(%call, count = dropped.len(), "header fields of a Refer-To are left out");
@@ -217,7 +218,17 @@ pub(in crate::call) fn take_order(
     cx: &mut CallContext<'_>,
 ) -> Option<TransferOrder> {
     let Some((room, callee)) = transfer_callee(call, &order.request, cx.node()) else {
-        return Some(order);
+        if !call.is_answered || !has_host_of_accounts(&order.request) {
+            return Some(order);
+        }
+        let unknown = TransferError::Status {
+            status: 404,
+            phrase: reason_phrase(404).into(),
+            was_accepted: false,
+        };
+        // The requester may have disconnected.
+        let _ = order.requester.send(Err(unknown));
+        return None;
     };
     let TransferOrder { request, requester } = order;
     if cx.ringing.rings.purpose(call.slot).is_some() {
@@ -241,9 +252,17 @@ pub(super) fn target_account(
     request: &TransferRequest,
     node: LocalNode<'_>,
 ) -> Option<Arc<Account>> {
-    let uri = NameAddr::parse(request.to.as_bytes()).ok()?.uri();
-    // A URI with header fields, such as Replaces, names a call and not an account.
-    account_at(call, uri, node).filter(|_| uri.headers().is_empty())
+    // A URI with Replaces names a call and not an account.
+    let target = ReferTo::parse(request.to.as_bytes())
+        .ok()
+        .filter(|target| target.replaces.is_none())?;
+    account_at(call, Uri::parse(&target.uri).ok()?, node)
+}
+
+/// Whether the target has the host `accounts`, which means nothing to a peer.
+fn has_host_of_accounts(request: &TransferRequest) -> bool {
+    NameAddr::parse(request.to.as_bytes())
+        .is_ok_and(|target| target.uri().host() == ACCOUNTS_TRUNK.as_bytes())
 }
 
 fn transfer_callee(
@@ -270,6 +289,11 @@ fn transfer_callee(
         .headers
         .literal
         .extend(request.headers.iter().cloned());
+    add_referred_fields(
+        &mut callee,
+        &callees,
+        &ReferTo::parse(request.to.as_bytes()).ok()?,
+    );
     Some((callees.room, callee))
 }
 
@@ -298,17 +322,35 @@ impl AccountTransfer {
                 was_accepted: true,
             }),
         };
-        let step = outcome
-            .as_ref()
-            .map_or(TransferStep::Failed, |_| TransferStep::Completed);
-        cx.services
-            .record_transfer_end(&call.id, transfer_status(&outcome));
-        cx.services.report_transfer(&call.id, step);
-        // The requester may have disconnected.
-        let _ = self.requester.send(outcome);
+        report(self.requester, outcome, &call.id, cx.services);
         // The requester may be the call's own script.
         call.drive(cx);
     }
+
+    /// Reports that the call has ended while the phone was ringing.
+    pub(super) fn abandon(self, call: &CallId, services: &Services) {
+        report(
+            self.requester,
+            Err(TransferError::Abandoned),
+            call,
+            services,
+        );
+    }
+}
+
+fn report(
+    requester: oneshot::Sender<Result<Transferred, TransferError>>,
+    outcome: Result<Transferred, TransferError>,
+    call: &CallId,
+    services: &Services,
+) {
+    let step = outcome
+        .as_ref()
+        .map_or(TransferStep::Failed, |_| TransferStep::Completed);
+    services.record_transfer_end(call, transfer_status(&outcome));
+    services.report_transfer(call, step);
+    // The requester may have disconnected.
+    let _ = requester.send(outcome);
 }
 
 fn move_to_phone(

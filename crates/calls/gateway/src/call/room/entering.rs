@@ -21,7 +21,7 @@ impl LiveCall {
     pub(crate) fn enter(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
         let sink = sink(self.slot, cx.command_sender);
         self.open_leg(cx);
-        let keeps_room = redispatch::keep_room(self, cx.node());
+        let keeps_room = redispatch::keep_or_leave_room(self, cx.node());
         if let Some(policy) = self.profile().wait_policy() {
             self.state_machine.set_wait_policy(&policy);
         }

@@ -8,7 +8,7 @@ use super::rpc::PhoneMethod;
 use super::{RoomParticipant, relayed_audio, rpc};
 use crate::call::node::LocalNode;
 use crate::call::script::{conference, dial};
-use crate::call::{CallContext, LiveCall, SipSession, recording};
+use crate::call::{CallContext, LiveCall, SipSession, recording, second_leg};
 use crate::forwarders::sink;
 
 pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext<'_>) {
@@ -61,7 +61,10 @@ fn follow_other_party(call: &mut LiveCall, state: OtherParty, cx: &mut CallConte
     call.parts
         .hold_music
         .set_held(state == OtherParty::Holding, cx.now);
-    if state == OtherParty::EarlyMedia {
+    let has_early_media =
+        state == OtherParty::EarlyMedia && second_leg::hears_early_media(call.profile());
+    call.hold.set_early_media(has_early_media);
+    if has_early_media {
         call.pass_early_media(cx);
     }
     if state == OtherParty::Accepted {

@@ -4,8 +4,8 @@
 //! belongs to a room, so it then stays one file, and stays paused. Every other call leaves its room, and enters the next
 //! like a new call.
 
-use tandem_dispatch::has_unique_room;
-use tandem_model::{DispatchRule, RoomConfig, attribute};
+use tandem_dispatch::{account_attributes, can_share_room};
+use tandem_model::attribute;
 use tandem_rooms::Redispatch;
 
 use super::{RoomParticipant, entry};
@@ -14,7 +14,7 @@ use crate::call::node::LocalNode;
 use crate::services::Services;
 
 /// These describe the call's place in its former room, or come from the next rule.
-const LEFT_BEHIND: [&str; 15] = [
+const NOT_CARRIED: [&str; 15] = [
     attribute::AGENT_DIALLED,
     attribute::ANNOUNCEMENT_PENDING,
     attribute::BRIDGE_ID,
@@ -32,8 +32,8 @@ const LEFT_BEHIND: [&str; 15] = [
     attribute::TRUNK_PHONE_NUMBER,
 ];
 
-/// Returns `true` if the call stays in its room with its new rule. Otherwise it is in no room, or does not continue.
-pub(super) fn keep_room(call: &mut LiveCall, node: LocalNode<'_>) -> bool {
+/// Returns `true` if a call that continues at another rule stays in its room. Does nothing for other calls.
+pub(super) fn keep_or_leave_room(call: &mut LiveCall, node: LocalNode<'_>) -> bool {
     let Some(inbound) = call.side.inbound() else {
         return false;
     };
@@ -44,12 +44,19 @@ pub(super) fn keep_room(call: &mut LiveCall, node: LocalNode<'_>) -> bool {
         all.get(attribute::RECORDING)
             .is_some_and(|value| &**value == "true")
     });
+    let has_other_party = call.participant.read_attributes(node.services, |all| {
+        all.contains_key(attribute::BRIDGED_CALL_ID)
+    });
     // An external server has no request that changes all this at once.
     let may_stay = node.cluster.backend().is_none()
         && !call.failover.has_moved()
+        && !has_other_party
         && call.participant.id().is_some()
         && can_share_room(former, &inbound.rule, is_recorded);
-    let Some(change) = may_stay.then(|| change(call, node)).flatten() else {
+    let Some(change) = may_stay
+        .then(|| changes_for_next_rule(call, node))
+        .flatten()
+    else {
         leave_room(call, node.services);
         return false;
     };
@@ -59,33 +66,8 @@ pub(super) fn keep_room(call: &mut LiveCall, node: LocalNode<'_>) -> bool {
     true
 }
 
-/// Whether the room that `former` has given a call will do for `next`. For the sake of a recording, it need not have the
-/// name and the settings that `next` would give it.
-fn can_share_room(former: &DispatchRule, next: &DispatchRule, is_recorded: bool) -> bool {
-    let is_private = has_unique_room(former) && has_unique_room(next);
-    // The name of the room and the caller's identity may have the number, and the room may be in any of the former regions.
-    let is_allowed = former.spec.hide_phone_number == next.spec.hide_phone_number
-        && former.residency() == next.residency();
-    let is_alike = || former.spec.kind == next.spec.kind && settings(former) == settings(next);
-    is_private && is_allowed && (is_recorded || is_alike())
-}
-
-/// The settings of a rule's room, without its agents.
-fn settings(rule: &DispatchRule) -> RoomConfig {
-    RoomConfig {
-        agents: Vec::new(),
-        ..rule
-            .spec
-            .room
-            .config
-            .as_deref()
-            .cloned()
-            .unwrap_or_default()
-    }
-}
-
 /// `None` if the rule would give a room no valid name.
-fn change(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispatch> {
+fn changes_for_next_rule(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispatch> {
     let entry = entry::first_entry(call.profile(), node)?;
     let present = call.participant.attributes(node.services);
     let removed = present
@@ -95,7 +77,7 @@ fn change(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispatch> {
     let added = entry
         .attributes
         .iter()
-        .filter(|(name, _)| !present.contains_key(*name) || is_chosen_anew(call, name))
+        .filter(|(name, _)| !present.contains_key(*name) || is_set_by_next_rule(call, name))
         .map(|(name, value)| (name.to_string(), value.to_string()));
     let config = call.side.rule()?.spec.room.config.as_ref();
     Some(Redispatch {
@@ -111,24 +93,40 @@ fn change(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispatch> {
 /// Takes a call that continues out of its room. The attributes that it has gained so far go with it, such as those from its
 /// header fields.
 pub(in crate::call) fn leave_room(call: &mut LiveCall, services: &Services) {
-    if !call.participant.exists() {
+    if call.side.rules_of_continuation().is_none() {
         return;
     }
     tracing::debug!(call = %call.id, "a call leaves its room for that of another rule");
     let filter = call.profile().header_filter(services);
     let mut attributes = call.participant.attributes(services);
     attributes.retain(|name, value| {
-        !LEFT_BEHIND.contains(&&**name)
-            && !is_chosen_anew(call, name)
+        !NOT_CARRIED.contains(&&**name)
+            && !is_set_by_next_rule(call, name)
             && !filter.hides_attribute(name, value)
     });
+    // The next entry has them again, unless its rule hides the caller.
+    for name in call
+        .info
+        .account
+        .as_deref()
+        .map(account_attributes)
+        .unwrap_or_default()
+        .keys()
+    {
+        attributes.remove(name);
+    }
     // The next room would begin a new recording, although somebody has paused or stopped this one.
     let record = services.plane.calls().get(&call.id);
     let room = record.and_then(|record| call.participant.save_room(&record, services));
-    if room.is_some_and(|room| !room.halted_recordings.is_empty()) {
+    if room.is_some_and(|room| room.has_halted_recording_of(call.id.as_str())) {
         attributes.insert(attribute::RECORDING.into(), "false".into());
     }
     call.info.from_headers = attributes.into_iter().collect();
+    if call.info.bridge.is_some() {
+        // The room then hangs up a callee that the caller has been talking to.
+        call.participant
+            .set_attributes(&[(attribute::BRIDGE_ID, "")], services);
+    }
     RoomParticipant::Absent.succeed(std::mem::take(&mut call.participant), services);
     call.failover.forget_move();
     forget_rule(call);
@@ -136,7 +134,7 @@ pub(in crate::call) fn leave_room(call: &mut LiveCall, services: &Services) {
 
 /// Whether the call's new rule decides on an attribute. One that both rules have alike keeps its present value, which a
 /// header field or an application may have set.
-fn is_chosen_anew(call: &LiveCall, name: &str) -> bool {
+fn is_set_by_next_rule(call: &LiveCall, name: &str) -> bool {
     let Some((former, next)) = call.side.rules_of_continuation() else {
         return false;
     };
@@ -157,5 +155,6 @@ fn forget_rule(call: &mut LiveCall) {
     }
     call.info.bridge = None;
     call.hold.forget_announcement();
+    call.hold.set_early_media(false);
     call.script.restart();
 }

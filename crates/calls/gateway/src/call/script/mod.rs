@@ -23,7 +23,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
 use tandem_audio::Sound;
-use tandem_model::{AllowedDestinations, AnchoredClock, Digits, ReasonCode, attribute};
+use tandem_model::{AllowedDestinations, AnchoredClock, Digits, ReasonCode, StreamSpec, attribute};
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
 use tandem_twiml::{
@@ -260,7 +260,7 @@ impl CallScript {
     }
 
     /// Takes the verbs and the listener of a rule or a request, if the verbs are ready.
-    fn begin(&mut self, call: CallProfile<'_>) {
+    fn begin(&mut self, call: CallProfile<'_>, services: &Services) {
         let FirstDocument::Ready(document) = &mut self.first else {
             return;
         };
@@ -268,13 +268,7 @@ impl CallScript {
         self.first = FirstDocument::Taken;
         let mut verbs = Vec::new();
         match call.stream() {
-            // The first stream of a call is never refused.
-            Some(stream) if stream.listen.is_some() => {
-                let _ = self
-                    .running()
-                    .script
-                    .change(ScriptChange::AddStream(stream));
-            }
+            Some(stream) if stream.listen.is_some() => self.add_listener(stream, call, services),
             Some(stream) => verbs.push(Verb::Connect {
                 stream,
                 action: None,
@@ -289,6 +283,17 @@ impl CallScript {
                 .running()
                 .script
                 .change(ScriptChange::Replace(document));
+        }
+    }
+
+    /// A call that has come from another rule may have this listener already, or too many.
+    fn add_listener(&mut self, stream: StreamSpec, call: CallProfile<'_>, services: &Services) {
+        let script = &mut self.running().script;
+        let is_running = script
+            .streams()
+            .any(|other| other.url == stream.url && other.listen == stream.listen);
+        if !is_running && script.change(ScriptChange::AddStream(stream)).is_err() {
+            services.notice(call.id, ReasonCode::TooManyStreams);
         }
     }
 
@@ -399,7 +404,7 @@ impl ScriptRunner<'_> {
             self.script.first = FirstDocument::read(call, node);
         }
         if !self.script.first.is_taken() {
-            self.script.begin(call);
+            self.script.begin(call, node.services);
         }
         let of_change = self.script.running.as_ref()?.owner.as_ref();
         let key = of_change.map_or(call.api_key(), |owner| &owner.key);

@@ -39,7 +39,7 @@ pub(super) fn abandon_agent(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     begin_fallback(call, cx);
 }
 
-/// If the fallback fails, the caller goes on waiting.
+/// If a fallback other than a rule fails, the caller goes on waiting.
 fn begin_fallback(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let policy = call.profile().wait_policy();
     let Some(fallback) = policy.and_then(|policy| policy.fallback) else {
@@ -61,11 +61,9 @@ fn begin_fallback(call: &mut LiveCall, cx: &mut CallContext<'_>) {
         Fallback::Account(name) => ("account", ringing::ring_wait_fallback(call, &name, cx)),
         Fallback::Room(room) => ("room", move_room::to_fallback(call, room, cx)),
         Fallback::Rule(_) => {
-            let input = continuation::take_exit(call, RuleExit::Wait, cx);
-            (
-                "rule",
-                input.map(|input| call.handle_input(input, cx.now)).is_ok(),
-            )
+            let input = continuation::leave_or_end(call, RuleExit::Wait, cx);
+            call.handle_input(input, cx.now);
+            ("rule", true)
         }
     };
     tracing::debug!(call = %call.id, kind, has_begun, "a waiting caller turns to its fallback");
