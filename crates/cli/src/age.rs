@@ -3,6 +3,8 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use chrono::{DateTime, NaiveDate, NaiveTime, SecondsFormat, TimeDelta, Utc};
+use jiff::civil;
+use jiff::tz::{TimeZone, TimeZoneDatabase};
 use tandem_wire::well_known::Timestamp;
 
 /// Units with their seconds, largest first.
@@ -87,6 +89,25 @@ pub(crate) fn parse_time(text: &str) -> Result<DateTime<Utc>, String> {
     })
 }
 
+/// Parses a date and a time of day. An offset or the name of a time zone may follow, and without them the time is in UTC.
+pub(crate) fn parse_instant(text: &str) -> Result<DateTime<Utc>, String> {
+    let in_zone = |time: &str, zone: TimeZone| {
+        zone.to_timestamp(time.parse::<civil::DateTime>().ok()?)
+            .ok()
+    };
+    let named = text
+        .rsplit_once(' ')
+        .and_then(|(time, name)| in_zone(time, TimeZoneDatabase::bundled().get(name).ok()?));
+    named
+        .or_else(|| text.replace(" +", "+").replace(" -", "-").parse().ok())
+        .or_else(|| in_zone(text, TimeZone::UTC))
+        .and_then(|instant| DateTime::from_timestamp(instant.as_second(), 0))
+        .ok_or_else(|| {
+            "write a time such as \"2027-03-29 09:00 Europe/Berlin\" or 2027-03-29T09:00:00+02:00"
+                .to_owned()
+        })
+}
+
 /// Converts Unix seconds to RFC 3339; `None` if they are out of range.
 pub(crate) fn from_unix_seconds(seconds: impl TryInto<i64>) -> Option<String> {
     DateTime::from_timestamp(seconds.try_into().ok()?, 0).map(rfc3339)
@@ -123,6 +144,24 @@ mod tests {
             (-200, "in 3m"),
         ] {
             assert_eq!(span(TimeDelta::seconds(seconds)), text);
+        }
+    }
+
+    #[test]
+    fn instants() {
+        for text in [
+            "2027-03-29T07:00:00Z",
+            "2027-03-29T09:00:00+02:00",
+            "2027-03-29 09:00+02:00",
+            "2027-03-29 02:00 -05:00",
+            "2027-03-29 09:00 Europe/Berlin",
+            "2027-03-29 07:00",
+        ] {
+            let parsed = parse_instant(text).map(rfc3339);
+            assert_eq!(parsed.as_deref(), Ok("2027-03-29T07:00:00Z"), "{text}");
+        }
+        for wrong in ["", "09:00", "2h", "2027-03-29 09:00 Europe/Bonn"] {
+            assert!(parse_instant(wrong).is_err(), "{wrong}");
         }
     }
 

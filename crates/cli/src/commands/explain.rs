@@ -4,9 +4,12 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::net::IpAddr;
 
+use chrono::{DateTime, Utc};
 use tandem_wire::admin::{Candidate, ExplainRequest, ExplainResponse};
 
+use super::way::{hop_table, link_table, targets};
 use crate::CliError;
+use crate::age::{parse_instant, to_timestamp};
 use crate::args::Common;
 use crate::client::{Client, Received, methods, to_json};
 use crate::files::draft_args::DraftArgs;
@@ -22,10 +25,17 @@ const CANDIDATES: &[Column<Candidate>] = &[
 ];
 
 /// The fields that follow the facts, in a form of their own.
-pub(super) const SHOWN_APART: [&str; 4] = ["cause", "remedy", "considered", "candidates_left_out"];
+pub(super) const SHOWN_APART: [&str; 6] = [
+    "way",
+    "links",
+    "cause",
+    "remedy",
+    "considered",
+    "candidates_left_out",
+];
 
 /// The options that describe the call of a dry run.
-const DRY_RUN: [&str; 10] = [
+const DRY_RUN: [&str; 12] = [
     "request_uri",
     "account",
     "from",
@@ -33,6 +43,8 @@ const DRY_RUN: [&str; 10] = [
     "source",
     "header",
     "pin",
+    "at",
+    "keys",
     "authenticated",
     "revision",
     "files",
@@ -68,6 +80,12 @@ pub struct ExplainArgs {
     /// PIN that the caller enters
     #[arg(long)]
     pin: Option<String>,
+    /// Time of the call, for opening hours, such as "2027-03-29 09:00 Europe/Berlin" or RFC 3339; UTC without a zone [default: now]
+    #[arg(long, value_name = "TIME", value_parser = parse_instant)]
+    at: Option<DateTime<Utc>>,
+    /// Keys that the caller presses, one for each menu, such as 21
+    #[arg(long)]
+    keys: Option<String>,
     /// Assume that the caller has sent the trunk's credentials
     #[arg(long)]
     authenticated: bool,
@@ -95,10 +113,10 @@ pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), CliErro
         source: args.source.map(|ip| ip.to_string()).unwrap_or_default(),
         headers: headers(&args.header)?,
         pin: args.pin.clone(),
+        at: args.at.map(to_timestamp),
+        keys: args.keys.clone().unwrap_or_default(),
         authenticated: args.authenticated,
         revision: args.revision,
-        at: None,
-        keys: String::new(),
         draft: None,
     };
     let client = Client::new(&args.common.connection)?;
@@ -127,9 +145,15 @@ fn headers(given: &[String]) -> Result<BTreeMap<String, String>, CliError> {
     Ok(headers)
 }
 
-/// Renders the facts, cause and remedy, then the trunks and rules that were considered.
+/// Renders the facts, the way, cause and remedy, then the trunks and rules that were considered.
 pub(crate) fn render(response: &Received<ExplainResponse>) -> String {
-    let mut text = record(&response.json_without(&SHOWN_APART));
+    let mut facts = response.json_without(&SHOWN_APART);
+    if let Some((shown, now)) = facts.pointer_mut("/now/way").zip(response.now.as_ref()) {
+        *shown = targets(&now.way).into();
+    }
+    let mut text = record(&facts);
+    text += &hop_table(&response.way);
+    text += &link_table(&response.links);
     text += &reasons(&response.cause, &response.remedy, &response.considered);
     if response.candidates_left_out > 0 {
         text += &format!(

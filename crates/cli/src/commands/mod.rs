@@ -30,6 +30,7 @@ mod trunk;
 mod usage;
 mod vault;
 mod version;
+mod way;
 mod webhook;
 mod what_if;
 

@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Subcommand;
 use tandem_wire::admin::{ListNumbersRequest, NumberRouting, NumberRule};
 
-use super::rule::with_callback;
+use super::way::{self, Branch};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -80,23 +80,19 @@ fn rows(item: &NumberRouting) -> Vec<Row> {
         rule: first_set(&[rule]),
         destination,
     };
-    let mut rows: Vec<_> = item
-        .rules
-        .iter()
-        .map(|rule| {
-            row(
-                &rule.condition,
-                &first_set(&[&rule.rule_name, &rule.rule_id]),
-                destination(rule),
-            )
-        })
-        .collect();
-    if item.omitted_rules > 0 {
-        let omitted = format!("{} more", item.omitted_rules);
-        rows.insert(
-            rows.len().saturating_sub(1),
-            row("…", &omitted, String::new()),
-        );
+    let mut rows = Vec::new();
+    for (index, rule) in item.rules.iter().enumerate() {
+        if item.omitted_rules > 0 && index + 1 == item.rules.len() {
+            let omitted = format!("{} more", item.omitted_rules);
+            rows.push(row("…", &omitted, String::new()));
+        }
+        let name = first_set(&[&rule.rule_name, &rule.rule_id]);
+        rows.push(row(
+            &rule.condition,
+            &name,
+            way::destination(rule.destination.as_ref()),
+        ));
+        rows.extend(link_rows(rule));
     }
     if item.is_in_other_project {
         rows.push(row("", "", "another project".to_owned()));
@@ -106,11 +102,23 @@ fn rows(item: &NumberRouting) -> Vec<Row> {
     rows
 }
 
-fn destination(rule: &NumberRule) -> String {
-    rule.destination
-        .as_ref()
-        .map(|to| with_callback(format!("{} {}", to.kind, to.target), &to.callback_url))
-        .unwrap_or_default()
+/// The tree under a rule. Its rows leave out the number and the trunk, so that those of the rules stand out.
+fn link_rows(rule: &NumberRule) -> impl Iterator<Item = Row> {
+    let more = rule.has_more_links.then(|| Branch {
+        calls: "…".to_owned(),
+        rule: "more".to_owned(),
+        destination: String::new(),
+    });
+    way::branches(&rule.links)
+        .into_iter()
+        .chain(more)
+        .map(|branch| Row {
+            number: String::new(),
+            trunk: String::new(),
+            calls: branch.calls,
+            rule: branch.rule,
+            destination: branch.destination,
+        })
 }
 
 /// The first text that is not empty, or a dash.

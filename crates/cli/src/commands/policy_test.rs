@@ -4,8 +4,9 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use serde_json::{Value, json};
-use tandem_wire::admin::{PolicyTests, RunPolicyTestsResponse};
+use tandem_wire::admin::{PolicyTestResult, PolicyTests, RunPolicyTestsResponse};
 
+use super::way::targets;
 use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Received, methods};
@@ -106,6 +107,15 @@ fn paths(args: &TestArgs) -> Vec<PathBuf> {
         .unwrap_or_else(|| vec![".".into()])
 }
 
+/// The name of a test, and the way that its call has taken from the first rule on.
+fn title(result: &PolicyTestResult) -> String {
+    let name = plain(&result.test.as_ref().map(|test| &test.name));
+    match plain(&result.actual.as_ref().map(|actual| targets(&actual.way))).as_str() {
+        "" => name,
+        way => format!("{name}  (to {way})"),
+    }
+}
+
 /// `locations` has the file and line of each test; it is empty for the tests that the cluster has stored.
 fn render(report: &RunPolicyTestsResponse, locations: &[String], is_required: bool) -> String {
     let RunPolicyTestsResponse { results, revision } = report;
@@ -115,7 +125,7 @@ fn render(report: &RunPolicyTestsResponse, locations: &[String], is_required: bo
     let mut text = String::new();
     let mut failed = 0;
     for (index, result) in results.iter().enumerate() {
-        let name = plain(&result.test.as_ref().map(|test| &test.name));
+        let name = title(result);
         if result.passed {
             text += &format!("{}  {name}\n", Style::Good.paint("PASS"));
             continue;

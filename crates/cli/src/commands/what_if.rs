@@ -5,6 +5,7 @@ use std::io::Write;
 use chrono::{DateTime, SecondsFormat, Utc};
 use tandem_wire::admin::{CallRouting, ChangedCall, WhatIfRequest, WhatIfResponse};
 
+use super::way::targets;
 use crate::CliError;
 use crate::age::{parse_time, to_timestamp};
 use crate::args::Common;
@@ -32,6 +33,8 @@ const COLUMNS: &[Column<ChangedCall>] = &[
 ];
 /// Shown only if a listed call belongs to another project than the default one.
 const PROJECT: Column<ChangedCall> = ("PROJECT", |call| Cell::text(&call.project));
+/// Shown only if the way of a listed call would change.
+const WAY: Column<ChangedCall> = ("WAY", way_change);
 const WIDE: &[Column<ChangedCall>] = &[
     ("RULE", |call| {
         change(call, |routing| vec![&routing.rule_name, &routing.rule_id])
@@ -120,6 +123,9 @@ fn render(report: &WhatIfResponse, output: &Output) -> String {
     if calls.iter().any(|call| !call.project.is_empty()) {
         columns.insert(1, PROJECT);
     }
+    if calls.iter().any(changes_way) {
+        columns.push(WAY);
+    }
     let mut text = format!("{}\n{summary}", output.table(&columns, WIDE, calls));
     if *changed as usize != calls.len() {
         text += &format!(
@@ -139,6 +145,26 @@ fn change(call: &ChangedCall, fields: fn(&CallRouting) -> Vec<&str>) -> Cell {
     } else {
         Cell::text(&format!("{} → {}", label(&before), label(&after)))
     }
+}
+
+fn changes_way(call: &ChangedCall) -> bool {
+    call.changes.iter().any(|change| change == "way")
+}
+
+/// Leaves out the hops that both ways begin with, so that the cell has room for the difference.
+fn way_change(call: &ChangedCall) -> Cell {
+    let [before, after] = [&call.before, &call.after]
+        .map(|routing| routing.as_ref().map_or(&[][..], |routing| &routing.way));
+    if !changes_way(call) {
+        return Cell::text(label(&[&targets(after)]));
+    }
+    let common = before
+        .iter()
+        .zip(after)
+        .take_while(|(one, other)| one == other)
+        .count();
+    let [before, after] = [before, after].map(|way| targets(&way[common..]));
+    Cell::text(&format!("{} → {}", label(&[&before]), label(&[&after])))
 }
 
 fn label<'a>(texts: &[&'a str]) -> &'a str {

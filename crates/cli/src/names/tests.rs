@@ -15,7 +15,7 @@ const NOUNS: [&str; 10] = [
 const GROUPS: [&str; 6] = ["trunk", "route-set", "rule", "account", "key", "project"];
 
 /// The plain texts that need no [`NameOrId`]: the beginning of the command, and the argument.
-const EXCEPTIONS: [(&str, &str); 17] = [
+const EXCEPTIONS: [(&str, &str); 23] = [
     // The node resolves these, because the API takes their names too.
     ("", "account"),
     ("account", "accounts"),
@@ -33,10 +33,17 @@ const EXCEPTIONS: [(&str, &str); 17] = [
     ("rollback", "id"),
     // This becomes an attribute, which is resolved with the other fields.
     ("rule", "forward_trunk"),
-    // These are credentials, a new URL and a choice.
+    // These become targets, which are stored with their names, and which the node checks.
+    ("rule", "rule"),
+    ("rule", "closed"),
+    ("rule", "otherwise"),
+    ("rule", "ring_fallback"),
+    ("rule", "wait_fallback"),
+    // These are credentials, a new URL, a choice and the keys of a phone.
     ("", "api_key"),
     ("webhook create", "receiver"),
     ("project", "own_trunks"),
+    ("explain", "keys"),
 ];
 
 fn takes_object(path: &str, argument: &Arg) -> bool {

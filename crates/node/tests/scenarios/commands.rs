@@ -7,7 +7,9 @@ mod import;
 mod names;
 mod route_sets;
 mod safeguards;
+mod targets;
 mod warnings;
+mod ways;
 
 use std::fs;
 use std::io::Read as _;

@@ -4,50 +4,59 @@ use std::collections::BTreeSet;
 use std::io::Write;
 
 use clap::Args;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use tandem_wire::admin::{GetProjectUsageRequest, ListProjectsRequest, ProjectUsage, UsagePart};
+use tandem_model::ProjectId;
+use tandem_wire::admin::{
+    GetProjectRequest, GetProjectUsageRequest, ListProjectsRequest, Project, ProjectUsage,
+    UsagePart,
+};
 
 use crate::CliError;
-use crate::client::{methods, to_json};
+use crate::client::{Client, methods, to_json};
 use crate::gaps::{Completeness, Gaps};
 use crate::output::Output;
 use crate::output::rows::{self, CsvColumn, RowFormat, RowWriter};
 use crate::output::table::{Cell, Column, Table};
 use crate::view::View;
 
-const COLUMNS: &[Column<ProjectUsage>] = &[
-    ("ID", |usage| Cell::text(&usage.id)),
-    ("MONTH", |usage| Cell::text(&usage.month)),
-    ("CALLS IN", |usage| {
-        Cell::text(&usage.inbound.map(|part| part.calls))
+const COLUMNS: &[Column<Item>] = &[
+    ("ID", |item| Cell::text(&item.usage.id)),
+    ("NAME", |item| Cell::text(&item.name)),
+    ("MONTH", |item| Cell::text(&item.usage.month)),
+    ("CALLS IN", |item| {
+        Cell::text(&item.usage.inbound.map(|part| part.calls))
     }),
-    ("MINUTES IN", |usage| {
-        Cell::text(&usage.inbound.map(|part| part.minutes))
+    ("MINUTES IN", |item| {
+        Cell::text(&item.usage.inbound.map(|part| part.minutes))
     }),
-    ("CALLS OUT", |usage| {
-        Cell::text(&usage.outbound.map(|part| part.calls))
+    ("CALLS OUT", |item| {
+        Cell::text(&item.usage.outbound.map(|part| part.calls))
     }),
-    ("MINUTES OUT", |usage| {
-        Cell::text(&usage.outbound.map(|part| part.minutes))
+    ("MINUTES OUT", |item| {
+        Cell::text(&item.usage.outbound.map(|part| part.minutes))
     }),
-    ("LENT MIN", |usage| {
-        Cell::text(&minutes(usage.lent_carriers))
+    ("LENT MIN", |item| {
+        Cell::text(&minutes(item.usage.lent_carriers))
     }),
-    ("OWN MIN", |usage| Cell::text(&minutes(usage.own_carriers))),
-    ("EXTENSION MIN", |usage| {
-        Cell::text(&minutes(usage.extensions))
+    ("OWN MIN", |item| {
+        Cell::text(&minutes(item.usage.own_carriers))
+    }),
+    ("EXTENSION MIN", |item| {
+        Cell::text(&minutes(item.usage.extensions))
     }),
 ];
 
-const UNCLASSIFIED: Column<ProjectUsage> = ("UNCLASSIFIED MIN", |usage| {
-    Cell::text(&minutes(usage.unclassified))
+const UNCLASSIFIED: Column<Item> = ("UNCLASSIFIED MIN", |item| {
+    Cell::text(&minutes(item.usage.unclassified))
 });
 
-const TRANSCRIBED: Column<ProjectUsage> = ("TRANSCRIBED SEC", |usage| {
-    Cell::text(&usage.transcription_seconds)
+const TRANSCRIBED: Column<Item> = ("TRANSCRIBED SEC", |item| {
+    Cell::text(&item.usage.transcription_seconds)
 });
-const SPOKEN: Column<ProjectUsage> = ("SPOKEN CHARS", |usage| Cell::text(&usage.speech_characters));
+const SPOKEN: Column<Item> = ("SPOKEN CHARS", |item| {
+    Cell::text(&item.usage.speech_characters)
+});
 
 /// Programs read these by title or by position, so a new column goes to the end.
 const CSV_COLUMNS: &[CsvColumn<Row>] = &[
@@ -63,6 +72,7 @@ const CSV_COLUMNS: &[CsvColumn<Row>] = &[
         row.transcription_seconds.to_string()
     }),
     ("speech_characters", |row| row.speech_characters.to_string()),
+    ("name", |row| row.name.clone()),
 ];
 
 /// The usage to show.
@@ -80,6 +90,14 @@ pub struct UsageArgs {
     view: View,
 }
 
+/// The usage of a project, with the name that the node's answer lacks.
+#[derive(Deserialize)]
+struct Item {
+    name: String,
+    #[serde(flatten)]
+    usage: ProjectUsage,
+}
+
 /// The calls of one kind and direction, or the speech of all calls. There is no row with a total, because a sum over a column
 /// would count it too.
 #[derive(Clone, Default, Serialize)]
@@ -94,6 +112,7 @@ struct Row {
     complete: bool,
     transcription_seconds: u64,
     speech_characters: u64,
+    name: String,
 }
 
 pub(super) fn run(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
@@ -106,42 +125,53 @@ pub(super) fn run(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError>
         None => args.view.show_and_return(|| fetch(args), out, render)?,
     };
     let mut gaps = Gaps::default();
-    for usage in items(&list) {
-        gaps.add(Gaps::new(0, &usage.problems));
+    for item in items(&list) {
+        gaps.add(Gaps::new(0, &item.usage.problems));
     }
     args.completeness.check(&gaps, "the usage")
 }
 
 fn fetch(args: &UsageArgs) -> Result<Value, CliError> {
     let client = args.view.client()?;
-    let ids = match &args.id {
-        Some(id) => vec![id.clone()],
-        None => {
-            let list = client.call(&methods::LIST_PROJECTS, &ListProjectsRequest::default())?;
-            list.items
-                .iter()
-                .map(|project| project.id.clone())
-                .collect()
-        }
-    };
     let mut items = Vec::new();
     let mut problems = BTreeSet::new();
-    for id in ids {
+    for project in projects(args, &client)? {
         let request = GetProjectUsageRequest {
-            id,
+            id: project.id,
             month: args.month.clone().unwrap_or_default(),
         };
         let usage = client.call(&methods::GET_PROJECT_USAGE, &request)?;
         problems.extend(usage.problems.iter().cloned());
-        items.push(usage.json().clone());
+        let mut item = usage.json().clone();
+        item["name"] = project.name.into();
+        items.push(item);
     }
     Ok(json!({"items": items, "problems": problems}))
 }
 
-fn items(list: &Value) -> Vec<ProjectUsage> {
-    let mut items: Vec<ProjectUsage> =
-        serde_json::from_value(list["items"].clone()).unwrap_or_default();
-    for usage in &mut items {
+/// The projects that the arguments select.
+fn projects(args: &UsageArgs, client: &Client) -> Result<Vec<Project>, CliError> {
+    Ok(match args.id.clone() {
+        None => client
+            .call(&methods::LIST_PROJECTS, &ListProjectsRequest::default())?
+            .items
+            .clone(),
+        // The default project has usage, but no settings that `GetProject` could return.
+        Some(id) if ProjectId::parse(&id).is_some_and(ProjectId::is_default) => {
+            vec![Project {
+                id,
+                ..Project::default()
+            }]
+        }
+        Some(id) => vec![Project::clone(
+            &*client.call(&methods::GET_PROJECT, &GetProjectRequest { id })?,
+        )],
+    })
+}
+
+fn items(list: &Value) -> Vec<Item> {
+    let mut items: Vec<Item> = serde_json::from_value(list["items"].clone()).unwrap_or_default();
+    for Item { usage, .. } in &mut items {
         // A node with release 0.2.0 sends only the totals.
         usage.unclassified.get_or_insert(UsagePart {
             inbound: usage.inbound,
@@ -153,8 +183,10 @@ fn items(list: &Value) -> Vec<ProjectUsage> {
 
 fn render(output: &Output, list: &Value) -> String {
     let items = items(list);
-    let has_unclassified = items.iter().any(|usage| minutes(usage.unclassified) > 0);
-    let has_speech = items.iter().any(has_speech);
+    let has_unclassified = items
+        .iter()
+        .any(|item| minutes(item.usage.unclassified) > 0);
+    let has_speech = items.iter().any(|item| has_speech(&item.usage));
     Table::new(output.format(), COLUMNS, &[])
         .with_column(has_unclassified.then_some(UNCLASSIFIED))
         .with_column(has_speech.then_some(TRANSCRIBED))
@@ -172,7 +204,7 @@ fn minutes(part: Option<UsagePart>) -> u64 {
     part.inbound.unwrap_or_default().minutes + part.outbound.unwrap_or_default().minutes
 }
 
-fn export(items: &[ProjectUsage], format: RowFormat, out: &mut dyn Write) -> Result<(), CliError> {
+fn export(items: &[Item], format: RowFormat, out: &mut dyn Write) -> Result<(), CliError> {
     let mut writer = RowWriter::begin(format, CSV_COLUMNS, out)?;
     for row in items.iter().flat_map(to_rows) {
         writer.write(&row, &to_json(&row))?;
@@ -180,7 +212,7 @@ fn export(items: &[ProjectUsage], format: RowFormat, out: &mut dyn Write) -> Res
     Ok(writer.flush()?)
 }
 
-fn to_rows(usage: &ProjectUsage) -> Vec<Row> {
+fn to_rows(Item { name, usage }: &Item) -> Vec<Row> {
     let mut parts = vec![
         ("lent_carriers", usage.lent_carriers),
         ("own_carriers", usage.own_carriers),
@@ -191,6 +223,7 @@ fn to_rows(usage: &ProjectUsage) -> Vec<Row> {
     }
     let empty = Row {
         project: usage.id.clone(),
+        name: name.clone(),
         month: usage.month.clone(),
         complete: usage.problems.is_empty(),
         ..Row::default()

@@ -216,12 +216,12 @@ impl Resource {
         Ok(())
     }
 
-    fn method(&self, verb: &str) -> String {
+    pub(crate) fn method(&self, verb: &str) -> String {
         format!("livekit.SIP/{verb}{}", self.stem)
     }
 
     /// The API has no method for a single rule, so this lists by id.
-    fn get(&self, client: &Client, id: &str) -> Result<Value, CliError> {
+    pub(crate) fn get(&self, client: &Client, id: &str) -> Result<Value, CliError> {
         let list = client.call_untyped(&self.method("List"), &json!({ self.ids_key: [id] }))?;
         let found = list["items"]
             .as_array()

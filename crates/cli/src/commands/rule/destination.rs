@@ -20,8 +20,11 @@ pub(super) struct DestinationOptions {
     /// Stream calls to the voice bot at this ws:// or wss:// URL
     #[arg(long, value_name = "URL", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     bot: Option<String>,
-    /// Run a phone menu (IVR) or another TwiML application: its voice URL, or a whole document
-    #[arg(long, aliases = ["voice-url", "menu"], value_name = "URL", group = "destination", value_parser = NonEmptyStringValueParser::new())]
+    /// Be a phone menu (IVR) that speaks this text, or plays the WAV or MP3 file at this URL; needs --key
+    #[arg(long, value_name = "PROMPT", group = "destination", value_parser = NonEmptyStringValueParser::new())]
+    menu: Option<String>,
+    /// Run a TwiML application: its voice URL, or a whole document
+    #[arg(long, alias = "voice-url", value_name = "URL", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     twiml: Option<String>,
     /// Ring the phones of these SIP accounts, separated by commas
     #[arg(long, alias = "ring", value_name = "USERS", group = "destination", value_parser = NonEmptyStringValueParser::new())]
@@ -29,6 +32,9 @@ pub(super) struct DestinationOptions {
     /// Forward calls to this phone number, over --forward-trunk; "dialled" lets the PBX of --trunks dial out
     #[arg(long, value_name = "NUMBER", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     forward: Option<String>,
+    /// Let calls continue at the rule with this name or id
+    #[arg(long, value_name = "NAME|ID", group = "destination", value_parser = NonEmptyStringValueParser::new())]
+    rule: Option<String>,
     /// Put all callers in this room, where they hear each other; in "echo" they hear themselves
     #[arg(long, value_name = "ROOM", group = "kind")]
     room: Option<String>,
@@ -36,7 +42,7 @@ pub(super) struct DestinationOptions {
     #[arg(long, alias = "refuse", value_name = "STATUS", group = "destination")]
     #[arg(num_args = 0..=1, default_missing_value = "603", value_parser = RoutingPolicy::refusal_status)]
     reject: Option<u16>,
-    /// The outbound trunk or route set for forwarded calls
+    /// The outbound trunk or route set for --forward, and for the targets number:NUMBER
     #[arg(long, value_name = "TRUNK", help_heading = "Routing")]
     forward_trunk: Option<String>,
     /// Ask your server at this URL where each call goes, with the destination as fallback; "" removes it
@@ -86,9 +92,11 @@ impl DestinationOptions {
         [
             (DestinationKind::Agent, joined(&self.agent)),
             (DestinationKind::Bot, self.bot.clone()),
+            (DestinationKind::Menu, self.menu.clone()),
             (DestinationKind::Twiml, self.twiml.clone()),
             (DestinationKind::Phone, joined(&self.phone)),
             (DestinationKind::Number, self.forward.clone()),
+            (DestinationKind::Rule, self.rule.clone()),
             (
                 DestinationKind::Rejection,
                 self.reject.map(|status| status.to_string()),
@@ -98,6 +106,24 @@ impl DestinationOptions {
         ]
         .into_iter()
         .find_map(|(kind, target)| Some(RuleDestination::new(kind, target?)))
+    }
+
+    /// The destination for `--menu` in a rule without keys. In release 0.3.0, that option was another name of `--twiml`.
+    fn application_of_menu(prompt: &str) -> Result<RuleDestination, CliError> {
+        if ["http://", "https://", "<"]
+            .iter()
+            .any(|start| prompt.starts_with(start))
+        {
+            return Ok(RuleDestination::new(DestinationKind::Twiml, prompt));
+        }
+        Err(CliError::new(
+            "--menu needs a target for at least one key",
+            "add one, such as --key 1=rule:sales",
+        ))
+    }
+
+    pub(super) fn forward_trunk(&self) -> Option<&str> {
+        self.forward_trunk.as_deref()
     }
 
     /// The agents of the new destination; `None` keeps those of the rule.
@@ -115,7 +141,11 @@ impl DestinationOptions {
     }
 
     /// The changes of a rule's attributes, in which an empty value removes its attribute.
-    pub(super) fn attribute_changes(&self, former: &Attributes) -> Result<Attributes, CliError> {
+    pub(super) fn attribute_changes(
+        &self,
+        former: &Attributes,
+        has_menu_key: bool,
+    ) -> Result<Attributes, CliError> {
         if self.forward.is_some()
             && self.forward_trunk.is_none()
             && !former.contains_key(attribute::ROUTE_TRUNK)
@@ -125,8 +155,11 @@ impl DestinationOptions {
                 "add --forward-trunk with a name from `tandem trunk out list`",
             ));
         }
-        let mut changes = self
-            .destination()
+        let destination = match &self.menu {
+            Some(prompt) if !has_menu_key => Some(Self::application_of_menu(prompt)?),
+            Some(_) | None => self.destination(),
+        };
+        let mut changes = destination
             .map(|destination| destination.attribute_changes(former))
             .unwrap_or_default();
         if let Some(trunk) = self.forward_trunk.as_deref() {

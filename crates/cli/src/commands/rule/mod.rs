@@ -1,23 +1,26 @@
 //! Dispatch rules.
 
+mod by_hand;
 mod destination;
 mod options;
+mod policies;
+mod summary;
 
 use std::io::Write;
 
-use clap::Args;
-use tandem_model::DispatchRuleId;
+use clap::{Args, Subcommand};
+use tandem_model::{DispatchRuleId, DispatchRuleSpec};
 use tandem_settings::read_rule;
 use tandem_wire::livekit::sip_dispatch_rule::Rule;
 use tandem_wire::livekit::{ListSipDispatchRuleRequest, SipDispatchRuleInfo};
 
-pub(super) use self::options::with_callback;
-use self::options::{RuleOptions, describe_rule};
+use self::options::RuleOptions;
+pub(super) use self::summary::with_callback;
 use super::resource::{Resource, ResourceCommand};
 use crate::CliError;
 use crate::client::methods;
 use crate::names::{NameOrId, Named};
-use crate::output::table::{Cell, Column};
+use crate::output::table::{Cell, Column, Table};
 use crate::view::View;
 
 const RULE: Resource = Resource {
@@ -41,12 +44,14 @@ const COLUMNS: &[Column<SipDispatchRuleInfo>] = &[
     ("PIN", |rule| Cell::text(&RoomChoice::of(rule).has_pin)),
     ("TRUNKS", |rule| Cell::text(&rule.trunk_ids)),
     ("FROM", |rule| Cell::text(&rule.inbound_numbers)),
-    ("TO", |rule| Cell::text(&rule.numbers)),
+    ("TO", called_numbers),
     ("UPDATED", |rule| Cell::time(&rule.updated_at)),
     ("DESTINATION", |rule| {
-        Cell::text(&read_rule(rule.clone()).ok().as_ref().map(describe_rule))
+        Cell::text(&spec(rule).as_ref().map(summary::destination))
     }),
 ];
+
+const HOURS: Column<SipDispatchRuleInfo> = ("HOURS", |rule| Cell::text(&hours(rule)));
 
 const WIDE: &[Column<SipDispatchRuleInfo>] = &[
     ("CREATED", |rule| Cell::time(&rule.created_at)),
@@ -58,7 +63,16 @@ const WIDE: &[Column<SipDispatchRuleInfo>] = &[
 ];
 
 /// Commands for dispatch rules.
-pub(crate) type RuleCommand = ResourceCommand<RuleOptions, RuleFilter>;
+#[derive(Debug, Subcommand)]
+pub enum RuleCommand {
+    /// The commands that trunks have too.
+    #[command(flatten)]
+    Resource(ResourceCommand<RuleOptions, RuleFilter>),
+    /// Open a rule by hand, whatever its opening hours say, or return it to its hours
+    Open(by_hand::OpenArgs),
+    /// Close a rule by hand, until `rule open`: its calls go to the target of --closed
+    Close(by_hand::RuleArgs),
+}
 
 /// Options that select rules.
 #[derive(Debug, Args)]
@@ -69,11 +83,15 @@ pub struct RuleFilter {
 }
 
 pub(crate) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), CliError> {
-    RULE.run(
-        command,
-        |ids, filter, view, out| list_rules(ids, &filter, view, out),
-        out,
-    )
+    match command {
+        RuleCommand::Resource(command) => RULE.run(
+            command,
+            |ids, filter, view, out| list_rules(ids, &filter, view, out),
+            out,
+        ),
+        RuleCommand::Open(args) => by_hand::open(&args, out),
+        RuleCommand::Close(args) => by_hand::close(&args, out),
+    }
 }
 
 fn list_rules(
@@ -91,8 +109,31 @@ fn list_rules(
         &methods::LIST_SIP_DISPATCH_RULE,
         &request,
         out,
-        |output, list| output.table(COLUMNS, WIDE, &list.items),
+        |output, list| {
+            let has_hours = list.items.iter().any(|rule| hours(rule).is_some());
+            Table::new(output.format(), COLUMNS, WIDE)
+                .with_column(has_hours.then_some(HOURS))
+                .render(&list.items)
+        },
     )
+}
+
+/// `None` for a rule that this release cannot read.
+fn spec(rule: &SipDispatchRuleInfo) -> Option<DispatchRuleSpec> {
+    read_rule(rule.clone()).ok()
+}
+
+fn hours(rule: &SipDispatchRuleInfo) -> Option<String> {
+    summary::hours(&spec(rule)?)
+}
+
+/// An empty cell stands for all numbers, so a rule that matches none needs a text.
+fn called_numbers(rule: &SipDispatchRuleInfo) -> Cell {
+    if spec(rule).is_some_and(|spec| spec.is_target_only()) {
+        Cell::text(&"(target only)")
+    } else {
+        Cell::text(&rule.numbers)
+    }
 }
 
 /// The cells that say how a rule chooses its room.

@@ -8,12 +8,12 @@ use tandem_settings::read_rule;
 use tandem_wire::livekit::SipDispatchRuleInfo;
 
 use super::destination::{DestinationOptions, default_rooms};
+use super::policies::PolicyOptions;
+use super::summary;
 use crate::CliError;
 use crate::client::Connection;
 use crate::commands::resource::FieldOptions;
 use crate::input::{agents, list, pair, to_list_update};
-use crate::output::table::plain;
-use crate::style::Style;
 
 /// Fields of a rule.
 #[derive(Debug, Args, Serialize)]
@@ -37,9 +37,17 @@ pub struct RuleOptions {
     )]
     #[serde(serialize_with = "list")]
     inbound_numbers: Vec<String>,
+    /// Match no call, and only take those that continue at this rule as rule:NAME; =false undoes it
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    #[serde(skip)]
+    target_only: Option<bool>,
     /// Among equally specific rules, the highest priority wins; 0 by default
     #[arg(long, value_name = "N")]
     priority: Option<u16>,
+    /// Record the calls, also where they continue at another rule; =false stops that
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    #[serde(skip)]
+    record: Option<bool>,
     /// Attribute of the caller; repeat for several. An empty value removes it
     #[arg(long = "attribute", value_name = "NAME=VALUE", value_parser = pair)]
     #[serde(skip)]
@@ -66,13 +74,26 @@ pub struct RuleOptions {
     #[command(flatten)]
     #[serde(skip)]
     destination: DestinationOptions,
+    #[command(flatten)]
+    #[serde(skip)]
+    policies: PolicyOptions,
 }
 
 impl RuleOptions {
     /// An empty value removes its attribute. `--attribute` wins, so that a rule can still combine two destinations.
     fn attribute_changes(&self, former: &Value) -> Result<Attributes, CliError> {
         let former = Attributes::deserialize(&former["attributes"]).unwrap_or_default();
-        let mut changes = self.destination.attribute_changes(&former)?;
+        let mut changes = self
+            .policies
+            .attribute_changes(self.destination.forward_trunk());
+        for (name, flag) in [
+            (attribute::TARGET_ONLY, self.target_only),
+            (attribute::RECORDING, self.record),
+        ] {
+            if let Some(is_set) = flag {
+                changes.insert(name.into(), if is_set { "true" } else { "" }.into());
+            }
+        }
         if let Some(types) = self.info_types.as_deref() {
             changes.insert(attribute::INFO_TYPES.into(), types.into());
         }
@@ -86,7 +107,10 @@ impl RuleOptions {
         for (name, value) in &self.attributes {
             changes.insert(name.as_str().into(), value.as_str().into());
         }
-        Ok(changes)
+        let has_key = has_menu_key(&former) || has_menu_key(&changes);
+        let mut all = self.destination.attribute_changes(&former, has_key)?;
+        all.extend(changes);
+        Ok(all)
     }
 
     /// Whether a rule with a shared room gets another kind of destination, whose callers expect to be alone.
@@ -110,7 +134,7 @@ impl FieldOptions for RuleOptions {
         if !has_rooms && spec(rule).is_some_and(|spec| reaches_nobody(&spec)) {
             return Err(CliError::new(
                 "the dispatch rule has no destination",
-                "add --agent, --bot, --twiml, --phone, --forward, --room or --reject",
+                "add --agent, --bot, --menu, --twiml, --phone, --forward, --rule, --room or --reject",
             ));
         }
         Ok(())
@@ -173,24 +197,7 @@ impl FieldOptions for RuleOptions {
     }
 
     fn appendix(_: &Connection, rule: &Value) -> Option<String> {
-        let text = plain(&describe_rule(&spec(rule)?));
-        Some(format!("{} {text}\n", Style::Bold.paint("destination:")))
-    }
-}
-
-/// The destination of a rule, after its routing callback.
-pub(super) fn describe_rule(rule: &DispatchRuleSpec) -> String {
-    with_callback(
-        RuleDestination::from_rule(rule).to_string(),
-        rule.callback_url().unwrap_or_default(),
-    )
-}
-
-/// Puts a routing callback before the text of a destination. `url` is empty without one.
-pub(crate) fn with_callback(destination: String, url: &str) -> String {
-    match url {
-        "" => destination,
-        url => format!("callback {url}, or else {destination}"),
+        spec(rule).as_ref().map(summary::lines)
     }
 }
 
@@ -201,6 +208,12 @@ fn spec(rule: &Value) -> Option<DispatchRuleSpec> {
 
 fn reaches_nobody(rule: &DispatchRuleSpec) -> bool {
     RuleDestination::from_rule(rule).kind() == DestinationKind::Room && rule.attributes.is_empty()
+}
+
+fn has_menu_key(attributes: &Attributes) -> bool {
+    attributes
+        .keys()
+        .any(|name| name.starts_with(attribute::MENU_KEY))
 }
 
 fn remove(object: Option<&mut Value>, key: &str) {

@@ -103,3 +103,21 @@ fn id_wins_over_name() {
     user.run("trunk in delete other");
     assert_eq!(errors(&user, "call list --trunk other --json"), "");
 }
+
+#[test]
+fn usage_shows_the_names_of_projects() {
+    let user = User::new();
+    user.run("project create acme");
+    for line in [
+        "project usage",
+        "project usage acme",
+        "project usage -o csv",
+    ] {
+        let printed = user.run(line);
+        assert!(printed.contains("acme"), "{line}: {printed}");
+    }
+    assert_eq!(
+        user.run_json("project usage acme")["items"][0]["name"],
+        "acme"
+    );
+}

@@ -1,6 +1,6 @@
 //! Warnings about settings that cannot work yet.
 
-use serde_json::json;
+use serde_json::{Map, json};
 
 use super::User;
 use super::names::errors;
@@ -88,6 +88,62 @@ const STEPS: &[(&str, &str)] = &[
         "tandem.stream.url leads to \"169.254.0.1\"",
     ),
 ];
+
+#[test]
+fn targets_are_checked_like_fallbacks() {
+    let user = User::new();
+    errors(&user, "account create ann");
+    let rule = |attributes: &str| {
+        let pairs = attributes
+            .split(' ')
+            .filter_map(|pair| pair.split_once('='));
+        let attributes: Map<_, _> = pairs
+            .chain([("target_only", "true")])
+            .map(|(name, value)| (format!("tandem.{name}"), value.into()))
+            .collect();
+        let room = json!({"dispatch_rule_individual": {"room_prefix": "call"}});
+        json!({"dispatch_rules": [{"name": "target", "rule": room, "attributes": attributes}]})
+    };
+    for (attributes, expected) in [
+        ("route.refuse=486", ""),
+        ("hours.closed=account:bob", "unknown account \"bob\""),
+        ("hours.closed=agent:night", "the agent \"night\""),
+        (
+            "menu.prompt=https://app.example/a.wav menu.key.1=account:bob menu.otherwise=account:bob",
+            "unknown account \"bob\"",
+        ),
+        (
+            "menu.prompt=http://169.254.0.1/a.wav menu.key.1=account:ann",
+            "tandem.menu.prompt leads to",
+        ),
+        (
+            "menu.prompt=Hello menu.language=ja-JP menu.key.1=account:ann",
+            "the notice voice-missing",
+        ),
+        ("ring.accounts=ann wait.music=default", "hung up at once"),
+        ("ring.accounts=ann wait.music=default wait.timeout=1m", ""),
+        (
+            "ring.accounts=ann wait.music=default ring.fallback=room:a",
+            "",
+        ),
+        (
+            "route.forward=account:ann wait.music=default",
+            "hung up at once",
+        ),
+    ] {
+        user.write("rule.json", &rule(attributes));
+        let printed = errors(&user, "apply -f rule.json --dry-run");
+        assert!(
+            printed.contains(expected) && !printed.contains("error:"),
+            "{attributes}: {printed}"
+        );
+        assert_eq!(
+            printed.matches("warning:").count(),
+            usize::from(!expected.is_empty()),
+            "{attributes}: {printed}"
+        );
+    }
+}
 
 #[test]
 fn writes_warn_once_and_status_repeats_it() {
