@@ -276,7 +276,8 @@ async function nestedSettings() {
   await openObject("Rules", "Support");
   await follow("Edit");
   await page.getByRole("radio", {name: /^Phone/}).check();
-  await field("Ring accounts").fill("desk200");
+  await field("Find an account").fill("desk249");
+  await field("desk249").check();
   await field("Priority").fill("7");
   await page.getByText("Other attributes").click();
   await field("New attribute").fill("team");
@@ -286,7 +287,7 @@ async function nestedSettings() {
   await confirm("Save", "Compare with now");
   await see("tandem.ring.accounts");
   assert.equal((await storedRule("Support")).priority, 7);
-  assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk200", team: "sales"});
+  assert.deepEqual((await storedRule("Support")).attributes, {"tandem.ring.accounts": "desk249", team: "sales"});
 }
 
 async function routeSet() {
@@ -325,8 +326,8 @@ async function agentRule() {
   await field("Agent name").fill("receptionist");
   await page.getByText("Agent options").click();
   await field("Agents by weight").fill("receptionist=9,porter=0");
-  await page.getByText("Waiting for an agent or a person").click();
-  await field("Music").fill("default");
+  await page.getByText("Waiting: music, and a fallback").click();
+  await field("Music").selectOption("default");
   await field("Record calls").check();
   await inspect("rule-editor");
   await review();

@@ -53,7 +53,7 @@ async function routeToAgent() {
 
 async function routeToMenu() {
   await chooseDestination(MENU_NUMBER);
-  await page.getByRole("radio", {name: "IVR"}).check();
+  await page.getByRole("radio", {name: "TwiML application"}).check();
   await field("Voice URL").fill(menuUrl);
   assert.equal(await field("Agent name").count(), 0);
   assert.equal(await field("Dispatch").inputValue(), "dispatch_rule_individual");

@@ -178,7 +178,7 @@ async function incompleteUsage() {
   await button(`Usage of ${customers[0].id}`).click();
   await see("This usage is incomplete");
   await inspect("project-usage");
-  assert.match(String(await download("CSV")), /,false,0,0\n$/);
+  assert.match(String(await download("CSV")), /,false,0,0,Ann\n$/);
 }
 
 async function check() {

@@ -23,6 +23,9 @@ test("the first field of each destination is enough to set it", () => {
     agent: [{agent_name: "x"}],
     bot: "x",
     twiml: "x",
+    menu: "x",
+    voicemail: "x",
+    rule: "x",
     phone: "x",
     number: "x",
     rejection: "x",
@@ -49,6 +52,21 @@ test("returning to a destination restores it", () => {
     const other = withDestination(MENU_WITH_AGENT, kind);
     assert.deepEqual(asSent(withDestination(other, "twiml", MENU_WITH_AGENT)), MENU_WITH_AGENT);
   }
+});
+
+test("leaving a menu removes its keys, but keeps the hours and their trunk", () => {
+  const hours = {"tandem.hours.closed": "number:+15105550123", "tandem.route.trunk": "ST_1"};
+  const attributes = {...hours, "tandem.menu.prompt": "Press 1.", "tandem.menu.key.1": "rule:sales"};
+  assert.deepEqual(withDestination({rule: ROOM_PER_CALLER, attributes}, "agent").attributes, hours);
+});
+
+test("a document has one field, as a greeting or as TwiML", () => {
+  const rule = {attributes: {"tandem.voice.twiml": "<Response><Say>Hello</Say><Record/></Response>"}};
+  const fields = (kind) => ruleForm(rule, kind).filter(({name}) => name === "tandem.voice.twiml");
+  assert.deepEqual(
+    [...fields("voicemail"), ...fields("twiml")].map(({type}) => type),
+    ["greeting", "document"],
+  );
 });
 
 test("a setting of another destination is shown only if it has a value", () => {

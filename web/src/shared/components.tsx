@@ -103,6 +103,8 @@ export interface FieldProps {
   secret?: boolean;
   /** Makes a picker for a local date and time. */
   dateTime?: boolean;
+  /** Makes a picker for a time of day. */
+  time?: boolean;
   /** Makes a text area. */
   rows?: number;
   /** Makes a selection: labels by value. Pairs keep their order even if the values are numbers. */
@@ -118,6 +120,7 @@ export function Field({
   onValue,
   secret,
   dateTime,
+  time,
   rows,
   options,
   suggestions,
@@ -145,6 +148,7 @@ export function Field({
       );
     if (rows) return <textarea rows={rows} {...control} />;
     if (dateTime) return <input type="datetime-local" {...control} />;
+    if (time) return <input type="time" {...control} />;
     if (suggestions)
       return (
         <>

@@ -80,6 +80,15 @@ fn newcomer_routes_numbers_to_an_agent_and_a_menu() {
 
 #[test]
 #[ignore = "needs LiveKit's SDKs and Node.js"]
+fn newcomer_builds_a_company_with_hours_a_menu_and_fallbacks() {
+    require_packages();
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    Script::start_behind(node.http, node.http, data.path(), "console_company.mjs", "").wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
 fn key_is_created_changed_and_revoked() {
     require_packages();
     let data = tempfile::tempdir().expect("a folder");

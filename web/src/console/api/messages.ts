@@ -60,6 +60,7 @@ export interface Call {
   route_set_id: string;
   attempts: CallStep[];
   transfers: CallStep[];
+  way: RuleHop[];
   attributes: Record<string, string>;
   sent_quality?: SentQuality;
   quality: QualitySample[];
@@ -223,6 +224,7 @@ export interface CallRouting {
   trunk_id: string;
   trunk_name: string;
   room_name: string;
+  way: RuleHop[];
 }
 
 export interface Explanation {
@@ -243,6 +245,8 @@ export interface Explanation {
   candidates_left_out: number;
   notices: Notice[];
   now?: CallRouting;
+  way: RuleHop[];
+  links: RuleLink[];
 }
 
 export interface Notice {
@@ -287,11 +291,41 @@ export interface RuleDestination {
   callback_url: string;
 }
 
+export interface RuleHop {
+  time?: string;
+  rule_id: string;
+  rule_name: string;
+  exit: string;
+  target: string;
+  next_rule_id: string;
+  cause: string;
+}
+
+export interface RuleLink {
+  rule_id: string;
+  rule_name: string;
+  exit: string;
+  condition: string;
+  next_rule_id: string;
+  next_rule_name: string;
+  destination: RuleDestination;
+  is_closed_now?: boolean;
+}
+
+export interface NumberRule {
+  rule_id: string;
+  rule_name: string;
+  destination: RuleDestination;
+  condition: string;
+  links: RuleLink[];
+  has_more_links: boolean;
+}
+
 export interface NumberRouting {
   number: string;
   trunk_id: string;
   trunk_name: string;
-  rules: {rule_id: string; rule_name: string; destination: RuleDestination; condition: string}[];
+  rules: NumberRule[];
   omitted_rules: number;
   is_in_other_project: boolean;
   reason: string;

@@ -5,12 +5,14 @@ import {admin, now} from "../api/client";
 import type {Call, CallTrace, Explanation} from "../api/messages";
 import {pollNow, useQuery} from "../api/query";
 import {inProject, isOtherProject, may} from "../api/session";
+import {afterPrefix} from "../catalog/destination";
 import {CallRecordings} from "../recordings/CallRecordings";
 import {link} from "../shell/location";
 import {Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {saveFile} from "../ui/files";
 import {Page} from "../ui/layout";
+import {Hops} from "../ways/Hops";
 import {ApplicationTimeline} from "./ApplicationTimeline";
 import {CallDetails} from "./CallDetails";
 import {CallState, partiesOf} from "./CallTable";
@@ -47,6 +49,8 @@ function Actions({call}: {call: Call}) {
             to: call.to,
             account: call.sip_account_id,
             source: withoutPort(call.source),
+            at: call.started_at,
+            keys: call.way.map(({exit}) => afterPrefix(exit, "key-")).join(""),
           })}
         >
           <FlaskConical size={16} />
@@ -96,6 +100,11 @@ function Panels({call}: {call: Call}) {
             {(data) => <Decision explanation={data} flaw={flawOf(call, data, trace.data)} />}
           </Loaded>
         </Card>
+        {call.way.length > 0 && (
+          <Card title="Way">
+            <Hops way={call.way} />
+          </Card>
+        )}
         <ConversationCard call={call} />
         <CallRecordings ids={call.recording_ids} />
         <QualityOverTime samples={call.quality} />

@@ -10,6 +10,7 @@ import {projectScope} from "../projects/scope";
 import {DAY_MS, PERIODS, ago, findPeriod} from "../statistics/period";
 import {bindParameter, link, route, setParameters, type Parameters} from "../shell/location";
 import {capitalized} from "../ui/format";
+import {TimeField} from "../ui/TimeField";
 import {FAIR_SCORE, GOOD_SCORE} from "./Quality";
 
 type Options = [string, string][];
@@ -96,20 +97,13 @@ function Choice({label, name, options}: {label: string; name: string; options: O
   return <Field label={label} options={[...all]} {...binding} />;
 }
 
-/** Shows local time. The URL has UTC, so that a shared link means the same everywhere. */
-function TimeField({label, name}: {label: string; name: string}) {
-  const time = new Date(route.value.parameters[name] ?? "");
-  const local = new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toJSON()?.slice(0, 16);
-  // Without `value`, a render does not wipe a date that is only half typed.
-  return (
-    <Field
-      label={label}
-      dateTime
-      defaultValue={local}
-      onValue={(text) => setParameters({period: RANGE, [name]: new Date(text).toJSON() ?? ""})}
-    />
-  );
-}
+const RangeField = ({label, name}: {label: string; name: string}) => (
+  <TimeField
+    label={label}
+    value={route.value.parameters[name]}
+    onValue={(time) => setParameters({period: RANGE, [name]: time})}
+  />
+);
 
 function TimeFields() {
   const {period, since, until} = route.value.parameters;
@@ -124,8 +118,8 @@ function TimeFields() {
       />
       {value === RANGE && (
         <>
-          <TimeField label="Since" name="since" />
-          <TimeField label="Until" name="until" />
+          <RangeField label="Since" name="since" />
+          <RangeField label="Until" name="until" />
         </>
       )}
     </>

@@ -9,6 +9,7 @@ import {bindParameter, route} from "../shell/location";
 import {Failure} from "../ui/feedback";
 import {Prose, capitalized} from "../ui/format";
 import {Page, Table, type Column} from "../ui/layout";
+import {TimeField} from "../ui/TimeField";
 import {ExplanationView} from "./ExplanationView";
 import {explainInvite} from "./InviteView";
 
@@ -52,7 +53,7 @@ function parseHeaders(text: string) {
 }
 
 function Inbound() {
-  const {from, to, request_uri, account, source, revision, headers = ""} = route.value.parameters;
+  const {from, to, request_uri, account, source, at, keys, revision, headers = ""} = route.value.parameters;
   // A PIN must stay out of the URL.
   const [pin, setPin] = useState("");
   const [authenticated, setAuthenticated] = useState(false);
@@ -64,6 +65,8 @@ function Inbound() {
       request_uri,
       account,
       source: source?.trim(),
+      at,
+      keys,
       revision,
       authenticated,
       pin: pin || undefined,
@@ -89,6 +92,12 @@ function Inbound() {
       <Field label="From" placeholder="+4930111" {...bindParameter("from")} />
       <Field label="To" placeholder="+4930222" {...bindParameter("to")} />
       <Field label="Source address" placeholder="203.0.113.7" required {...bindParameter("source")} />
+      <TimeField
+        label="Time"
+        hint="For opening hours, in your browser's time zone. Now by default."
+        {...bindParameter("at")}
+      />
+      <Field label="Keys" hint="The caller's choice in each menu, such as 21." {...bindParameter("keys")} />
       {may.value.write && (
         <Field label="PIN" hint="If a rule asks for one." autocomplete="off" value={pin} onValue={setPin} />
       )}

@@ -8,6 +8,8 @@ import {ObjectLink} from "../catalog/ObjectLink";
 import {ProjectName} from "../projects/scope";
 import {link} from "../shell/location";
 import {Prose, capitalized, count} from "../ui/format";
+import {Hops} from "../ways/Hops";
+import {WayPicture} from "../ways/WayPicture";
 
 const VERDICTS: Record<string, [Tone, string]> = {
   enter: ["success", "Admitted"],
@@ -16,10 +18,11 @@ const VERDICTS: Record<string, [Tone, string]> = {
   challenge: ["primary", "Asked for credentials"],
 };
 
-export function describeRouting({verdict, room_name, trunk_name, trunk_id}: CallRouting) {
+export function describeRouting({verdict, room_name, trunk_name, trunk_id, way}: CallRouting) {
   const outcome = room_name ? `Room ${room_name}` : (VERDICTS[verdict]?.[1] ?? `Rejected (${verdict})`);
   const trunk = trunk_name || trunk_id;
-  return trunk ? `${outcome}, over ${trunk}` : outcome;
+  const targets = way.map(({target}) => target.replace(":", " ")).join(", then ");
+  return [outcome, trunk && `over ${trunk}`, targets && `by way of ${targets}`].filter(Boolean).join(", ");
 }
 
 const trunkKindOf = ({verdict}: Explanation) => (verdict === "place" ? "outbound_trunk" : "inbound_trunk");
@@ -136,8 +139,24 @@ export function Candidates({explanation}: {explanation: Explanation}) {
   );
 }
 
+/** The way so far, and the ways that the call can still take. */
+function Way({explanation: {way, links, project}}: {explanation: Explanation}) {
+  return (
+    <>
+      {way.length > 0 && <Hops way={way} project={project} />}
+      {links.length > 0 && (
+        <div>
+          <h3 class="h6">Where the call can go from there</h3>
+          <WayPicture id={links[0].rule_id} name={links[0].rule_name} links={links} project={project} />
+        </div>
+      )}
+    </>
+  );
+}
+
 export const ExplanationView = ({explanation}: {explanation: Explanation}) => (
   <Decision explanation={explanation}>
+    <Way explanation={explanation} />
     <Candidates explanation={explanation} />
   </Decision>
 );

@@ -4,6 +4,7 @@ import {Card, Field, type Parent} from "../../shared/components";
 import type {CatalogObject} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
+import {HoursSwitch, canClose} from "../rules/HoursSwitch";
 import {bindParameter} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {capitalized} from "../ui/format";
@@ -23,6 +24,11 @@ const DESTINATION: Column<CatalogObject> = {
   cell: ({dispatch_rule}) => <DestinationView destination={destinationOf(dispatch_rule)} />,
 };
 
+const HOURS: Column<CatalogObject> = {
+  title: "Opening hours",
+  cell: ({dispatch_rule}) => canClose(dispatch_rule) && <HoursSwitch rule={dispatch_rule} />,
+};
+
 export const CreateLink = ({kind}: {kind: Kind}) =>
   may.value.write && (
     <a class="btn btn-primary" href={objectLink(kind, "new")}>
@@ -38,6 +44,7 @@ function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
   const query = useQuery("revision", () => loadObjects(kind));
   const trunks = useTrunkNames(kind);
   const id = (object: CatalogObject) => idOf(kind, object);
+  const hasHours = kind === DISPATCH_RULE && query.data?.some(({dispatch_rule}) => canClose(dispatch_rule));
   const columns: Column<CatalogObject>[] = [
     {
       title: kind.settings[0].label,
@@ -48,7 +55,8 @@ function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
         </>
       ),
     },
-    ...(kind === DISPATCH_RULE ? [DESTINATION] : []),
+    ...(kind === DISPATCH_RULE ? [{...DESTINATION, optional: hasHours}] : []),
+    ...(hasHours ? [HOURS] : []),
     ...kind.settings
       .filter(({listed}) => listed)
       .map((setting, index) => ({

@@ -10,11 +10,13 @@ import {TrunkStats} from "../statistics/TrunkStats";
 import {Timeline} from "../history/Timeline";
 import {CarrierCard} from "../numbers/CarrierCard";
 import {TrunkNumbers} from "../numbers/NumberTable";
+import {HoursCard, canClose} from "../rules/HoursSwitch";
 import {link} from "../shell/location";
 import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {capitalized, count} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
+import {RuleWay} from "../ways/WayPicture";
 import {destinationOf} from "./destination";
 import {INBOUND_TRUNK, objectLink, type Kind} from "./kinds";
 import {loadLent} from "./lent";
@@ -150,6 +152,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
       actions={actions}
     >
       {object?.account && <Phones id={id} />}
+      {object?.dispatch_rule && <RuleWay rule={object.dispatch_rule} />}
       {object?.route_set && <Targets routes={object.route_set.routes} />}
       {hasStats && kind === INBOUND_TRUNK && (
         <div class="halves">
@@ -160,6 +163,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
       {hasStats && <TrunkStats id={id} />}
       <div class="columns narrow-first">
         <div class="vstack gap-3">
+          {object?.dispatch_rule && canClose(object.dispatch_rule) && <HoursCard rule={object.dispatch_rule} />}
           <Card title="Settings">
             <Loaded query={query}>
               {() => (object ? <SettingList kind={kind} object={object} /> : <Empty>{withoutSettings}</Empty>)}

@@ -1,9 +1,17 @@
 // The form of a dispatch rule, which begins with its destination.
 import {useMemo, useState} from "preact/hooks";
-import {Alert} from "../../shared/components";
+import {Alert, Checkbox} from "../../shared/components";
 import type {CatalogObject, Settings} from "../api/messages";
+import {isTargetOnly, withTargetOnly} from "../rules/exits";
+import {HoursFields} from "../rules/HoursFields";
+import {MenuKeys} from "../rules/MenuKeys";
+import {ringingAdvice, type Advice} from "../rules/ringing";
+import {RingAccounts, RuleList, TargetField, type AttributesBinding} from "../rules/TargetField";
 import {DESTINATIONS, ROOM_MODES, destinationOf, roomOf, withDestination, type DestinationKind} from "./destination";
-import {ruleForm} from "./ruleSettings";
+import type {Creation} from "./draft";
+import {valueOf} from "./kinds";
+import {isImplied, ruleForm} from "./ruleSettings";
+import {isSet, readSetting, withSetting, type Setting} from "./setting";
 import {SettingFields, type FormProps} from "./SettingFields";
 
 function DestinationChoice({value, onValue}: {value: DestinationKind; onValue(kind: DestinationKind): void}) {
@@ -34,19 +42,74 @@ function DestinationChoice({value, onValue}: {value: DestinationKind; onValue(ki
 const SharedRoomWarning = () => (
   <div class="whole-row">
     <Alert tone="warning" title="Callers will hear each other" announce>
-      They share one room while they are in the menu, or talk to the bot. Choose “{ROOM_MODES.dispatch_rule_individual}
+      They share one room while they use the application, or talk to the bot. Choose “
+      {ROOM_MODES.dispatch_rule_individual}
       ”, unless you want a conference.
     </Alert>
   </div>
 );
 
+const AdviceView = ({advice: {tone, title, text}}: {advice: Advice}) => (
+  <div class="whole-row">
+    <Alert tone={tone} title={title} announce={tone === "warning"}>
+      {text}
+    </Alert>
+  </div>
+);
+
+interface RuleBinding extends AttributesBinding {
+  rule: Settings;
+  onRule(rule: Settings): void;
+}
+
+/** Undefined for a setting whose control needs only its own value. */
+function ruleControl(setting: Setting, {rule, onRule, ...binding}: RuleBinding) {
+  const {name: exit, label, hint, required, unset} = setting;
+  switch (setting.type) {
+    case "target":
+      return <TargetField {...binding} exit={exit} label={label} hint={hint} unset={required ? undefined : unset} />;
+    case "keys":
+      return <MenuKeys {...binding} />;
+    case "hours":
+      return <HoursFields {...binding} />;
+    case "accounts":
+      return <RingAccounts {...binding} label={label} />;
+    case "rule":
+      return (
+        <RuleList
+          label={label}
+          name={exit}
+          required={required}
+          error={binding.errorOf(exit)}
+          value={readSetting(rule, setting) ?? ""}
+          onValue={(name) => onRule(withSetting(rule, setting, name))}
+          onCreate={() => binding.onCreate({exit, kind: "rule"})}
+        />
+      );
+    case "targetOnly":
+      return (
+        <div class="beside-field">
+          <Checkbox
+            label={label}
+            checked={isTargetOnly(rule)}
+            onValue={(isOnly) => onRule(withTargetOnly(rule, isOnly))}
+          />
+          <small>It gets calls from a menu or as a fallback, and has no numbers of its own.</small>
+        </div>
+      );
+    default:
+      return undefined;
+  }
+}
+
 interface Props extends FormProps {
   /** The rule's present destination by default. */
   chosen?: DestinationKind;
   onChange(object: CatalogObject, destination: DestinationKind): void;
+  onCreate(creation: Creation): void;
 }
 
-export function RuleFields({chosen, onChange, ...form}: Props) {
+export function RuleFields({chosen, onChange, onCreate, ...form}: Props) {
   const rule = form.object.dispatch_rule;
   const present = destinationOf(rule).kind;
   const destination = chosen ?? present;
@@ -59,10 +122,23 @@ export function RuleFields({chosen, onChange, ...form}: Props) {
   const offered = useMemo(() => ruleForm(rule, destination), [destination]);
   // Other settings can name the destination too, such as a TwiML document in place of a URL.
   const isRequired = present !== destination || destination === "number";
-  const settings = offered.map((setting) =>
-    setting.neededBy === destination ? {...setting, required: isRequired} : setting,
-  );
-  const isOverheard = ["bot", "twiml"].includes(destination) && roomOf(rule.rule).isShared;
+  const needs = (setting: Setting) =>
+    setting.neededBy === destination && !setting.unset ? isRequired : isImplied(setting, rule);
+  const applies = (setting: Setting) =>
+    !(setting.selectsCalls && isTargetOnly(rule)) || isSet(valueOf(form.kind, form.object, setting));
+  const settings = offered.filter(applies).map((setting) => (needs(setting) ? {...setting, required: true} : setting));
+  const onRule = (next: Settings) => onChange({...form.object, dispatch_rule: next}, destination);
+  const binding: RuleBinding = {
+    rule,
+    attributes: rule.attributes ?? {},
+    // The field of such a problem is the whole map, and only its text names the attribute.
+    errorOf: (name) => form.problems.find(({text}) => text.startsWith(`attribute ${name} `))?.text,
+    onRule,
+    onAttributes: (attributes) => onRule({...rule, attributes}),
+    onCreate,
+  };
+  const advice = ringingAdvice(rule, destination);
+  const isOverheard = ["bot", "twiml", "voicemail"].includes(destination) && roomOf(rule.rule).isShared;
   return (
     <>
       <DestinationChoice value={destination} onValue={choose} />
@@ -70,6 +146,8 @@ export function RuleFields({chosen, onChange, ...form}: Props) {
         {...form}
         settings={settings}
         notes={{rule: isOverheard && <SharedRoomWarning />}}
+        summary={advice && <AdviceView advice={advice} />}
+        controlOf={(setting) => ruleControl(setting, binding)}
         onChange={(next) => onChange(next, destination)}
       />
     </>

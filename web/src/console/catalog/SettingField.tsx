@@ -1,9 +1,8 @@
 // The controls of the editor's form.
 import {useState} from "preact/hooks";
 import {Button, Checkbox, Field, type FieldProps} from "../../shared/components";
-import {admin} from "../api/client";
 import type {Settings} from "../api/messages";
-import {useQuery} from "../api/query";
+import {useKnownAgents} from "../rules/choices";
 import {Choices} from "../ui/Choices";
 import {ROOM_MODES, roomOf} from "./destination";
 import {STORED, useOutboundTargets, type TrunkNames} from "./objects";
@@ -13,6 +12,8 @@ import type {Setting} from "./setting";
 /** 32 characters that do not look alike, so 16 of them have 80 bits. */
 const PASSWORD_ALPHABET = "23456789abcdefghijkmnpqrstuvwxyz";
 const PASSWORD_LENGTH = 16;
+
+const MUSIC = {"": "None: the caller hears ringing", default: "Built-in music", own: "A sound of your own"};
 
 interface Binding<T> {
   value?: T;
@@ -104,15 +105,14 @@ function AgentFields({
   error,
   onValue,
 }: Binding<Settings[]> & Pick<Setting, "label" | "hint" | "required">) {
-  const workers = useQuery("slow", () => admin("ListAgents", {})).data?.workers ?? [];
-  const running = Object.fromEntries(workers.map(({agent_name}) => [agent_name, "Running"]));
+  const known = useKnownAgents();
   const agents = value?.length ? value : [{}];
   return agents.map((agent, index) => (
     <Field
       label={index > 0 ? `${label} ${index + 1}` : label}
       hint={hint}
       required={required && index === 0}
-      suggestions={running}
+      suggestions={known}
       error={error}
       autocomplete="off"
       placeholder={agent?.agent_name === "" ? "Unnamed" : ""}
@@ -122,7 +122,36 @@ function AgentFields({
   ));
 }
 
-function OutboundField({value = "", hint, ...field}: FieldProps) {
+function MusicField({label, value = "", error, onValue}: Binding<string> & {label: string}) {
+  const [isNaming, setNaming] = useState(false);
+  const isOwn = isNaming || !["", "default"].includes(value);
+  const choose = (choice: string) => {
+    setNaming(choice === "own");
+    onValue(choice === "own" ? "" : choice);
+  };
+  const name = (text: string) => {
+    // The field stays while the user empties it.
+    setNaming(true);
+    onValue(text);
+  };
+  return (
+    <div class="vstack gap-2">
+      <Field label={label} options={MUSIC} value={isOwn ? "own" : value} onValue={choose} />
+      {isOwn && (
+        <Field
+          label="Name of the sound"
+          hint="As in [sounds] of the configuration."
+          required
+          error={error}
+          value={value}
+          onValue={name}
+        />
+      )}
+    </div>
+  );
+}
+
+export function OutboundField({value = "", hint, ...field}: FieldProps) {
   const targets = useOutboundTargets();
   const options = new Map([["", "None"]]);
   for (const {id, name} of targets.values()) options.set(id, name);
@@ -181,11 +210,25 @@ export function SettingField({
       return <AgentFields label={label} hint={hint} required={required} {...binding} />;
     case "outbound":
       return <OutboundField {...field} />;
+    case "music":
+      return <MusicField label={label} {...binding} />;
+    case "prompt":
+    case "greeting":
+      return (
+        <div class="whole-row">
+          <Field {...field} value={value ?? ""} />
+        </div>
+      );
     case "document":
       return <Field {...field} rows={4} value={value ?? ""} />;
     case "flag":
     case "recording":
-      return <Checkbox label={label} checked={Boolean(value)} onValue={onValue} />;
+      return (
+        <div>
+          <Checkbox label={label} checked={Boolean(value)} onValue={onValue} />
+          {hint && <small>{hint}</small>}
+        </div>
+      );
     case "list":
       return (
         <Field

@@ -2,6 +2,7 @@ import {Fragment, type ComponentChild} from "preact";
 import {useRef} from "preact/hooks";
 import type {Parent} from "../../shared/components";
 import type {CatalogObject, Problem} from "../api/messages";
+import {KEYS} from "../rules/exits";
 import {AttributeFields} from "./AttributeFields";
 import {FOLDED_GROUPS, valueOf, withValue, type Kind} from "./kinds";
 import {useTrunkNames} from "./objects";
@@ -39,17 +40,23 @@ interface Props extends FormProps {
   settings: Setting[];
   /** Shown above a field, by the name of its setting. */
   notes?: Record<string, ComponentChild>;
+  /** Shown below the fields that have no group. */
+  summary?: ComponentChild;
+  /** The control of a setting that needs more than its own value. Undefined for the usual one. */
+  controlOf?(setting: Setting): ComponentChild;
   onChange(object: CatalogObject): void;
 }
 
 /** The fields of `settings`, in their groups. */
-export function SettingFields({kind, isNew, object, problems, settings, notes, onChange}: Props) {
+export function SettingFields({kind, isNew, object, problems, settings, notes, summary, controlOf, onChange}: Props) {
   const trunks = useTrunkNames(kind);
   // The kind's first setting identifies a new object, which has no id yet.
   const editable = isNew
     ? settings.map((setting) => (setting === kind.settings[0] ? {...setting, required: true} : setting))
     : settings.filter(({name}) => name !== kind.idField);
-  const withField = settings.filter(({parent}) => parent === "attributes").map(({name}) => name);
+  const withField = settings
+    .filter(({parent}) => parent === "attributes")
+    .flatMap(({name, type}) => (type === "keys" ? ["", ...KEYS].map((key) => name + key) : name));
   const hasValue = (setting: Setting) => {
     const value = valueOf(kind, object, setting);
     return setting === OTHER_ATTRIBUTES
@@ -76,15 +83,16 @@ export function SettingFields({kind, isNew, object, problems, settings, notes, o
   };
   const groups = [...new Set(editable.map(({group}) => group))];
   return groups.map((group) => {
-    const members = editable.filter((setting) => setting.group === group);
+    const members = editable.filter((setting) => setting.group === group && !setting.isPart);
     return (
       <Group key={group} title={group} isInUse={members.some(hasValue)}>
         {members.map((setting) => (
           <Fragment key={setting.label}>
             {notes?.[setting.name]}
-            {control(setting)}
+            {controlOf?.(setting) ?? control(setting)}
           </Fragment>
         ))}
+        {!group && summary}
       </Group>
     );
   });

@@ -1,12 +1,17 @@
 // Whom the callers of a rule reach. It follows from the attributes and agents, as in the model's `rule_destination.rs`.
 import type {RuleDestination, Settings} from "../api/messages";
+import {HOURS_CLOSED, parseTarget} from "../rules/exits";
+import {greetingOf} from "../rules/voicemail";
 
 export const DESTINATIONS = {
   agent: {label: "Agent", hint: "A voice agent on LiveKit's framework"},
-  bot: {label: "Bot", hint: "A WebSocket that gets the audio, such as Pipecat"},
-  twiml: {label: "TwiML application", hint: "A phone menu (IVR), or other code for Twilio"},
+  menu: {label: "Menu", hint: "Callers choose with their keys (IVR)"},
   phone: {label: "Phone", hint: "Rings registered SIP phones"},
+  voicemail: {label: "Voicemail", hint: "Plays a greeting, and records a message"},
   number: {label: "Number", hint: "Forwards to an outside number"},
+  rule: {label: "Another rule", hint: "Treats calls as that rule does"},
+  bot: {label: "Bot", hint: "A WebSocket that gets the audio, such as Pipecat"},
+  twiml: {label: "TwiML application", hint: "Your own code for Twilio"},
   room: {label: "Room", hint: "A conference, or a room that your own code joins"},
   rejection: {label: "Rejection", hint: "Responds with a SIP status"},
 };
@@ -39,14 +44,19 @@ export function destinationOf(rule: Settings): RuleDestination & {kind: Destinat
   const attribute = (name: string) => String(rule.attributes?.[`tandem.${name}`] ?? "");
   const forward = (prefix: string) => afterPrefix(attribute("route.forward"), prefix);
   const {mode, name} = roomOf(rule.rule);
+  const agents = agentNames(rule).map((name) => name || "Unnamed");
   // A rule may name several parties. The first of these counts.
   const targets: [DestinationKind, string | undefined][] = [
     ["rejection", attribute("route.refuse")],
     ["bot", attribute("stream.listen") ? "" : attribute("stream.url")],
-    ["twiml", attribute("voice.url") || (attribute("voice.twiml") && "Inline document")],
+    ["menu", attribute("menu.prompt")],
+    ["twiml", attribute("voice.url")],
+    ["voicemail", greetingOf(attribute("voice.twiml"))],
+    ["twiml", attribute("voice.twiml") && "Inline document"],
     ["phone", attribute("ring.accounts") || forward("account:")],
     ["number", forward("number:")],
-    ["agent", attribute("route.agents") || agentNames(rule).join(", ")],
+    ["rule", forward("rule:")],
+    ["agent", attribute("route.agents") || agents.join(", ")],
   ];
   const room = mode === "dispatch_rule_direct" ? name : `${name}*`;
   const [kind, target = room] = targets.find(([, target]) => target) ?? ["room"];
@@ -56,12 +66,13 @@ export function destinationOf(rule: Settings): RuleDestination & {kind: Destinat
 export const afterPrefix = (text: string, prefix: string) =>
   text.startsWith(prefix) ? text.slice(prefix.length) : undefined;
 
-function agentNames({room_config, agent_split}: Settings): string[] {
+/** The name of an unnamed agent is empty. */
+export function agentNames({room_config, agent_split}: Settings): string[] {
   const split = [agent_split?.targets].flat().map((target) => target?.agent);
   return [room_config?.agents, split]
     .flat()
     .filter((agent) => agent && agent.agent_name !== null)
-    .map((agent) => agent.agent_name || "Unnamed");
+    .map((agent) => agent.agent_name ?? "");
 }
 
 /**
@@ -72,11 +83,13 @@ export function withDestination(rule: Settings, next: DestinationKind, earlier?:
   const attributes = (source?: Settings) => Object.entries(source?.attributes ?? {});
   // A rule has only one stream, so a bot replaces one that listens.
   const keepsStream = next !== "bot" && Boolean(rule.attributes?.["tandem.stream.listen"]);
+  // A routing callback and a closed rule forward calls through this trunk too.
+  const keepsTrunk =
+    rule.attributes?.["tandem.route.url"] || parseTarget(rule.attributes?.[HOURS_CLOSED]).kind === "number";
   const isReplaced = (name: string) => {
     if (name.startsWith("tandem.stream.")) return !keepsStream;
-    // A routing callback forwards calls through this trunk too.
-    if (name === "tandem.route.trunk") return !rule.attributes?.["tandem.route.url"];
-    return /^tandem\.(ring\.|voice\.(?!status_)|route\.(refuse|forward|agents)$)/.test(name);
+    if (name === "tandem.route.trunk") return !keepsTrunk;
+    return /^tandem\.(menu\.|ring\.|voice\.(?!status_)|route\.(refuse|forward|agents)$)/.test(name);
   };
   const {mode, room} = roomOf(earlier?.rule ?? usualRoom(rule.rule, next));
   return {

@@ -8,6 +8,15 @@ import {STORED} from "./objects";
 import {readSetting, withSetting, type Setting} from "./setting";
 import {joinRoutes} from "./targets";
 
+/** A target that the user creates in the middle of editing a rule. */
+export interface Creation {
+  /** The attribute that gets the new target. */
+  exit: string;
+  kind: "rule" | "account";
+  /** Is selected in the form of a new rule. */
+  destination?: DestinationKind;
+}
+
 export interface Draft {
   /** The object as JSON, which may be incomplete while the user types. */
   text: string;
@@ -16,6 +25,8 @@ export interface Draft {
   revision?: string;
   /** The choice in a rule's form, which the text does not show while the destination's fields are empty. */
   destination?: DestinationKind;
+  /** While it is set, the editor shows the form of that target, which has a draft of its own. */
+  creating?: Creation;
 }
 
 const SECRET_FIELD =

@@ -1,15 +1,18 @@
 // The settings of a dispatch rule, and those of them that the form shows for each destination.
 import type {Settings} from "../api/messages";
+import * as exits from "../rules/exits";
 import {usesRoom, type DestinationKind} from "./destination";
 import {NAME, OTHER_ATTRIBUTES, REGIONS, isSet, readSetting, type Setting} from "./setting";
 
-const ANSWERING: DestinationKind[] = ["agent", "bot", "twiml", "phone", "number", "room"];
+const ANSWERING: DestinationKind[] = ["agent", "bot", "twiml", "menu", "voicemail", "phone", "number", "rule", "room"];
 
 const MATCH = {group: "Calls that this rule takes"};
+const SELECTOR = {...MATCH, selectsCalls: true};
 const MATCHING: Setting[] = [
   {...MATCH, ...NAME, hint: "The name of the rule, for lists and call records."},
+  {...MATCH, parent: "attributes", name: exits.TARGET_ONLY, label: "Only a target of other rules", type: "targetOnly"},
   {
-    ...MATCH,
+    ...SELECTOR,
     name: "numbers",
     label: "Called numbers",
     type: "list",
@@ -17,9 +20,9 @@ const MATCHING: Setting[] = [
     hint: "Your numbers, one in each line.",
     listed: true,
   },
-  {...MATCH, name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
+  {...SELECTOR, name: "trunk_ids", label: "Trunks", type: "trunks", unset: "Any trunk", listed: true},
   {
-    ...MATCH,
+    ...SELECTOR,
     name: "inbound_numbers",
     label: "Calling numbers",
     type: "list",
@@ -27,7 +30,7 @@ const MATCHING: Setting[] = [
     hint: "Only these callers, one in each line.",
   },
   {
-    ...MATCH,
+    ...SELECTOR,
     parent: "options",
     name: "priority",
     label: "Priority",
@@ -37,11 +40,74 @@ const MATCHING: Setting[] = [
   },
 ];
 
+const HOURS = {parent: "attributes", group: "Opening hours"};
+const HOURS_SETTINGS: Setting[] = [
+  {...HOURS, name: exits.HOURS_OPEN, label: "Opening hours", type: "hours"},
+  {...HOURS, name: exits.HOURS_TIME_ZONE, label: "Time zone", isPart: true},
+  {
+    ...HOURS,
+    name: exits.HOURS_CLOSED,
+    label: "While closed",
+    type: "target",
+    unset: "The rule never closes",
+    hint: "With this target, you can also close the rule by hand.",
+  },
+  {
+    ...HOURS,
+    name: exits.HOURS_OVERRIDE,
+    label: "Set by hand",
+    // Apply keeps a state that its draft lacks, so only `HoursSwitch` can remove one.
+    offeredFor: [],
+    options: {open: "Open", closed: "Closed"},
+    hint: "To end this, use the button under “Opening hours” on the rule's page.",
+  },
+];
+
+const MENU: Partial<Setting> = {parent: "attributes", group: "Menu options", offeredFor: ["menu"]};
+const MENU_SETTINGS: Setting[] = [
+  {
+    ...MENU,
+    name: "tandem.menu.prompt",
+    label: "Prompt",
+    type: "prompt",
+    neededBy: "menu",
+    hint: "A text to speak, such as “Press 1 for sales, or 2 for support.”, or the URL of a WAV or MP3 file.",
+  },
+  {...MENU, name: exits.MENU_KEY, label: "Keys", type: "keys", neededBy: "menu"},
+  {
+    ...MENU,
+    name: exits.MENU_OTHERWISE,
+    label: "Silence or a wrong key",
+    type: "target",
+    neededBy: "menu",
+    unset: "Ask three times, then hang up",
+  },
+  {...MENU, name: "tandem.menu.timeout", label: "Time for a key", hint: "After the prompt. 5s by default."},
+  {...MENU, name: "tandem.menu.language", label: "Language", hint: "Such as de-DE. It chooses the voice."},
+];
+
+const VOICEMAIL: Setting = {
+  parent: "attributes",
+  name: "tandem.voice.twiml",
+  label: "Greeting",
+  type: "greeting",
+  neededBy: "voicemail",
+  offeredFor: [],
+  hint: "Such as “Please leave a message after the beep.” You find the messages under Recordings.",
+};
+
 const ROOM: Partial<Setting> = {group: "Room and recording", offeredFor: ANSWERING};
 const ROOM_SETTINGS: Setting[] = [
   {...ROOM, name: "rule", label: "Room", type: "room", neededBy: "room", listed: true},
   {...ROOM, ...REGIONS},
-  {...ROOM, parent: "attributes", name: "sip.recording", label: "Record calls", type: "recording"},
+  {
+    ...ROOM,
+    parent: "attributes",
+    name: "sip.recording",
+    label: "Record calls",
+    type: "recording",
+    hint: "A recorded call stays recorded at its targets, so select this only at the first rule.",
+  },
   {...ROOM, name: "hide_phone_number", label: "Hide the caller's number", type: "flag"},
 ];
 
@@ -82,9 +148,9 @@ const RING: Partial<Setting> = {parent: "attributes", group: "Phone options", of
 const RINGING: Setting[] = [
   {
     ...RING,
-    name: "tandem.ring.accounts",
+    name: exits.RING_ACCOUNTS,
     label: "Ring accounts",
-    hint: "The users or extensions of accounts, separated by commas.",
+    type: "accounts",
     neededBy: "phone",
   },
   {...RING, name: "tandem.route.forward", prefix: "account:", label: "Forward to account", offeredFor: []},
@@ -95,55 +161,58 @@ const RINGING: Setting[] = [
     options: {"": "Default", all: "All at once", "in-order": "One after the other", one: "The first free one"},
     hint: "By default, all ring at once.",
   },
-  {...RING, name: "tandem.ring.timeout", label: "Ring for", hint: "30s by default."},
   {
     ...RING,
-    name: "tandem.ring.fallback",
+    name: "tandem.ring.timeout",
+    label: "Ring for",
+    hint: "One attempt, 30s by default. “Wait for” sets the caller's whole wait.",
+  },
+  {
+    ...RING,
+    name: exits.RING_FALLBACK,
     label: "Without an answer",
-    hint: "account:USER, agent:NAME, room:NAME or number:NUMBER.",
+    type: "target",
+    unset: "Ring again while the caller waits, or else reject",
+    hint: "Ends the wait after one attempt, and at once if the phones are busy. Usually you want “After the wait” instead.",
   },
-  {
-    ...RING,
-    name: "tandem.ring.trunk",
-    label: "Fallback trunk",
-    type: "outbound",
-    hint: "Needed for a number.",
-  },
+  {...RING, name: "tandem.ring.trunk", label: "Fallback trunk", type: "outbound", isPart: true},
 ];
 
-const WAIT: Partial<Setting> = {parent: "attributes", group: "Waiting for an agent or a person", offeredFor: ANSWERING};
+const WAIT: Partial<Setting> = {
+  parent: "attributes",
+  group: "Waiting: music, and a fallback if nobody answers",
+  offeredFor: ANSWERING.filter((kind) => kind !== "voicemail" && kind !== "rule"),
+};
 const WAITING: Setting[] = [
+  {...WAIT, name: exits.WAIT_MUSIC, label: "Music", type: "music"},
+  {
+    ...WAIT,
+    name: exits.WAIT_TIMEOUT,
+    label: "Wait for",
+    suggestions: {"10s": "10 seconds", "30s": "30 seconds", "1m": "1 minute", "5m": "5 minutes"},
+    hint: "The time for an agent or a person to answer, such as 10s or 1m. Phones ring again until then.",
+  },
+  {
+    ...WAIT,
+    name: exits.WAIT_FALLBACK,
+    label: "After the wait",
+    type: "target",
+    unset: "Hang up",
+    hint: "Takes the call if nobody has answered, as when the agent is down.",
+  },
+  {...WAIT, name: "tandem.wait.trunk", label: "Trunk after the wait", type: "outbound", isPart: true},
   {
     ...WAIT,
     name: "tandem.wait.announcement",
     label: "Announcement",
-    hint: 'Played once: "default", or a name in [sounds].',
+    suggestions: {default: "Asks the caller to hold the line"},
+    hint: 'Played once: "default", a name in [sounds], or a text after "say:".',
   },
   {
     ...WAIT,
-    name: "tandem.wait.music",
-    label: "Music",
-    hint: '"default", or a name in [sounds]. Without it, the call rings.',
-  },
-  {...WAIT, name: "tandem.wait.timeout", label: "Wait for", hint: "From 1s to 24h, such as 30s or 5m."},
-  {
-    ...WAIT,
-    name: "tandem.wait.silence",
+    name: exits.WAIT_SILENCE,
     label: "Wait for a silent agent",
     hint: "The fallback also begins if the agent leaves two questions unanswered for so long, such as 20s.",
-  },
-  {
-    ...WAIT,
-    name: "tandem.wait.fallback",
-    label: "After the wait",
-    hint: "agent:NAME, account:USER, room:NAME or number:NUMBER. Without it, the call ends.",
-  },
-  {
-    ...WAIT,
-    name: "tandem.wait.trunk",
-    label: "Trunk after the wait",
-    type: "outbound",
-    hint: "Needed for a number.",
   },
 ];
 
@@ -267,6 +336,15 @@ const ROUTING: Setting[] = [
   },
   {
     ...ROUTE,
+    name: exits.ROUTE_FORWARD,
+    prefix: "rule:",
+    label: "Continue at",
+    type: "rule",
+    neededBy: "rule",
+    offeredFor: [],
+  },
+  {
+    ...ROUTE,
     name: "tandem.route.trunk",
     label: "Trunk for forwarding",
     type: "outbound",
@@ -275,11 +353,16 @@ const ROUTING: Setting[] = [
   },
 ];
 
-export const FOLDED_RULE_GROUPS = [AGENT, RING, VOICE, STREAM, WAIT, HEADERS, STATUS, ROUTE].map(({group}) => group);
+export const FOLDED_RULE_GROUPS = [HOURS, MENU, AGENT, RING, VOICE, STREAM, WAIT, HEADERS, STATUS, ROUTE].map(
+  ({group}) => group,
+);
 
 export const RULE_SETTINGS = [
   ...MATCHING,
+  ...HOURS_SETTINGS,
   ...ROOM_SETTINGS,
+  ...MENU_SETTINGS,
+  VOICEMAIL,
   ...AGENT_SETTINGS,
   ...RINGING,
   ...TWILIO,
@@ -299,6 +382,22 @@ export function ruleForm(rule: Settings, destination: DestinationKind): Setting[
     return hasValue || (setting.offeredFor?.includes(destination) ?? true);
   };
   const needed = RULE_SETTINGS.filter(({neededBy}) => neededBy === destination);
-  const others = RULE_SETTINGS.filter((setting) => !needed.includes(setting) && isOffered(setting));
-  return [...needed.map((setting) => ({...setting, group: undefined})), ...others];
+  // The greeting and the TwiML document are two views of one attribute.
+  const otherView = destination === "voicemail" ? "document" : "greeting";
+  const others = RULE_SETTINGS.filter(
+    (setting) => !needed.includes(setting) && setting.type !== otherView && isOffered(setting),
+  );
+  // Music and the fallback are the next questions about an agent or a phone.
+  const next = ["agent", "phone"].includes(destination) ? WAITING : [];
+  return [
+    ...needed.map((setting) => ({...setting, group: undefined})),
+    ...next,
+    ...others.filter((setting) => !next.includes(setting)),
+  ];
+}
+
+/** Whether the node refuses the rule without this setting, because of the rule's other settings. */
+export function isImplied({name}: Setting, {attributes = {}}: Settings) {
+  if (name === exits.HOURS_CLOSED) return Boolean(attributes[exits.HOURS_OPEN] || attributes[exits.HOURS_OVERRIDE]);
+  return name === exits.WAIT_TIMEOUT && Boolean(attributes[exits.WAIT_FALLBACK]) && !attributes[exits.WAIT_SILENCE];
 }

@@ -1,5 +1,6 @@
 // One setting of an object in the catalog: its description for the form, and access to its value.
 import type {Settings} from "../api/messages";
+import {greetingOf, voicemailDocument} from "../rules/voicemail";
 import {afterPrefix, type DestinationKind} from "./destination";
 
 export interface Setting {
@@ -25,7 +26,16 @@ export interface Setting {
     | "document"
     | "recording"
     | "routes"
-    | "duration";
+    | "duration"
+    | "music"
+    | "prompt"
+    | "greeting"
+    | "accounts"
+    | "rule"
+    | "target"
+    | "keys"
+    | "hours"
+    | "targetOnly";
   options?: Record<string, string>;
   /** Common values, with their meanings. Unlike with `options`, others are allowed. */
   suggestions?: Record<string, string>;
@@ -37,6 +47,10 @@ export interface Setting {
   required?: boolean;
   /** The setting is a column of the list. */
   listed?: boolean;
+  /** The control of another setting edits this one too, so the form has no field for it. */
+  isPart?: boolean;
+  /** The setting selects calls, so a rule that is only a target does not have it. */
+  selectsCalls?: boolean;
   /** The destination that needs the setting. A rule's form asks for it right below the choice. */
   neededBy?: DestinationKind;
   /** The destinations for which a rule's form offers the setting; all by default. A setting with a value is always shown. */
@@ -60,18 +74,26 @@ export const OTHER_ATTRIBUTES: Setting = {name: "attributes", label: "Attributes
 const isOverridden = (settings: Settings, name: string) => name === "media_encryption" && settings.media?.encryption;
 
 /** Whether a dotted path leads to a setting or into it. */
-export function isWithin(path: string, {name, parent}: Setting) {
+export function isWithin(path: string, {name, parent, type}: Setting) {
+  if (type === "keys") return path.startsWith(`${parent}.${name}`);
   return `${path.replace("[", ".")}.`.startsWith(parent ? `${parent}.${name}.` : `${name}.`);
 }
 
-export function readSetting(settings: Settings, {name, parent, prefix}: Setting) {
+export function readSetting(settings: Settings, {name, parent, prefix, type}: Setting) {
+  if (parent && type === "greeting") return greetingOf(settings[parent]?.[name]);
   if (parent && prefix) return afterPrefix(String(settings[parent]?.[name]), prefix);
   if (parent) return settings[parent]?.[name] ?? undefined;
   return (isOverridden(settings, name) ? settings.media.encryption : settings[name]) ?? undefined;
 }
 
-export function withSetting(settings: Settings, {name, parent, type, prefix}: Setting, input: unknown): Settings {
-  const value = prefix && input ? prefix + input : input;
+function storedValue({type, prefix}: Setting, input: unknown) {
+  if (input && type === "greeting") return voicemailDocument(String(input));
+  return input && prefix ? prefix + input : input;
+}
+
+export function withSetting(settings: Settings, setting: Setting, input: unknown): Settings {
+  const {name, parent, type} = setting;
+  const value = storedValue(setting, input);
   if (parent && type === "switch")
     return {...settings, [parent]: {...settings[parent], [name]: value ? value === "true" : undefined}};
   // JSON omits undefined, so an emptied field leaves no empty attribute behind.

@@ -1,6 +1,8 @@
 import {Badge} from "../../shared/components";
 import type {CatalogObject, RuleDestination, Settings} from "../api/messages";
-import {abridged} from "../ui/format";
+import {isTargetOnly, parseTarget} from "../rules/exits";
+import {greetingOf} from "../rules/voicemail";
+import {abridged, capitalized} from "../ui/format";
 import {DESTINATIONS, ROOM_MODES, roomOf, usesRoom, type DestinationKind} from "./destination";
 import {valueOf, type Kind} from "./kinds";
 import {TrunkLink} from "./ObjectLink";
@@ -21,11 +23,19 @@ export function DestinationView({destination: {kind, target, callback_url}}: {de
 
 const OutboundTarget = ({id}: {id: string}) => <TrunkLink id={id} trunks={useOutboundTargets()} />;
 
+function showTarget(target: string) {
+  const {kind, name} = parseTarget(target);
+  return `${capitalized(kind)} ${name}`;
+}
+
 /** A setting for reading, with up to `shown` values of a list. */
 export function showSetting(kind: Kind, object: CatalogObject, setting: Setting, trunks: TrunkNames, shown: number) {
   const value = valueOf(kind, object, setting);
   const options = object.trunk_options ?? object.rule_options;
   if (setting.name === "numbers" && options?.idle) return <Badge tone="warning">None: idle</Badge>;
+  if (setting.selectsCalls && isTargetOnly(object.dispatch_rule))
+    return setting.name === "numbers" && <Badge>Only a target</Badge>;
+  if (setting.type === "target") return value && showTarget(value);
   const isCallers = setting.name === "allowed_numbers" || setting.name === "inbound_numbers";
   if (isCallers && !value?.length && options?.allowed_callers?.length) return abridged(options.allowed_callers, shown);
   if (!value || value.length === 0) return setting.unset && <span class="text-body-secondary">{setting.unset}</span>;
@@ -49,6 +59,11 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
         value.map((route: Settings) => route.prefix || "Default"),
         shown,
       );
+    case "document":
+      return greetingOf(value) === undefined && value;
+    case "targetOnly":
+      // The called numbers say so.
+      return undefined;
     case "secret":
     case "password":
       return "Stored";

@@ -4,7 +4,7 @@ import {useQuery} from "../api/query";
 import {DEFAULT_PROJECT, holder, may} from "../api/session";
 import {DISPATCH_RULE, INBOUND_TRUNK, objectLink, type Kind} from "../catalog/kinds";
 import {loadLent} from "../catalog/lent";
-import {link} from "../shell/location";
+import {link, route} from "../shell/location";
 
 const STEPS = {
   trunk: (
@@ -26,6 +26,8 @@ const STEPS = {
       , such as an agent, a menu or a phone.
     </>
   ),
+  ruleOnNumbers:
+    "You have a trunk, but no rule takes its calls yet. Press “Choose a destination” beside each number below, and pick an agent, a menu or a phone, for example.",
 };
 
 const hasAny = async (kind: Kind) => (await admin("GetObjects", {kind: kind.name, limit: 1})).objects.length > 0;
@@ -42,9 +44,10 @@ async function nextStep() {
 export function FirstSteps() {
   const {data: step = "done"} = useQuery("revision", nextStep);
   if (step === "done" || !may.value.write) return null;
+  const isOnNumbers = route.value.path === "numbers";
   return (
     <Alert tone="primary" title="Route your first call">
-      {STEPS[step]}
+      {STEPS[step === "rule" && isOnNumbers ? "ruleOnNumbers" : step]}
     </Alert>
   );
 }

@@ -1,29 +1,36 @@
 import {Badge, Card} from "../../shared/components";
 import {admin} from "../api/client";
-import type {NumberRouting} from "../api/messages";
+import type {NumberRouting, NumberRule} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
 import {DISPATCH_RULE, INBOUND_TRUNK} from "../catalog/kinds";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {ACCOUNTS_TRUNK} from "../catalog/objects";
-import {DestinationView} from "../catalog/values";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {count} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
+import {RuleDestinationView, WayPicture} from "../ways/WayPicture";
 
 /** A trunk's page shows this many, and links to the others. */
 const NUMBERS_OF_TRUNK = 5;
 
-function Rule({rule: {rule_id, rule_name, destination, condition}}: {rule: NumberRouting["rules"][number]}) {
+function Rule({rule, isFirstUse}: {rule: NumberRule; isFirstUse: boolean}) {
+  const {rule_id, rule_name, destination, condition, links, has_more_links} = rule;
   return (
     <div>
-      <DestinationView destination={destination} />
+      <RuleDestinationView id={rule_id} destination={destination} />
       {!rule_id.startsWith("built-in:") && (
         <small>
           Rule <ObjectLink kind={DISPATCH_RULE.name} id={rule_id} name={rule_name} />
           {condition && `, for calls ${condition}`}
         </small>
+      )}
+      {links.length > 0 && (
+        <details class="mt-1" open={isFirstUse}>
+          <summary>The whole way</summary>
+          <WayPicture id={rule_id} name={rule_name} {...{links, has_more_links}} />
+        </details>
       )}
     </div>
   );
@@ -50,7 +57,11 @@ function Unrouted({routing: {number, trunk_id, rules, reason}}: {routing: Number
   );
 }
 
-const COLUMNS: Column<NumberRouting>[] = [
+/** Many numbers share a rule, so only the first of them shows its picture unfolded. */
+const isFirstUse = (rule: NumberRule, rows: NumberRouting[]) =>
+  rows.flatMap(({rules}) => rules).find(({rule_id}) => rule_id === rule.rule_id) === rule;
+
+const columnsFor = (rows: NumberRouting[]): Column<NumberRouting>[] => [
   {title: "Number", cell: ({number}) => <strong>{number === "*" ? "Any other number" : number}</strong>},
   {
     title: "Trunk",
@@ -65,7 +76,7 @@ const COLUMNS: Column<NumberRouting>[] = [
     cell: (routing) => (
       <div class="vstack gap-2">
         {routing.rules.map((rule) => (
-          <Rule rule={rule} />
+          <Rule rule={rule} isFirstUse={isFirstUse(rule, rows)} />
         ))}
         {routing.omitted_rules > 0 && <small>And {count(routing.omitted_rules, "more rule")}</small>}
         {routing.is_in_other_project && "Routed by another project"}
@@ -79,7 +90,7 @@ export function NumberTable({rows, empty}: {rows: NumberRouting[]; empty: string
   return (
     <Table
       label="Destinations of numbers"
-      columns={COLUMNS}
+      columns={columnsFor(rows)}
       rows={rows}
       keyOf={({number, trunk_id}) => number + trunk_id}
       empty={empty}

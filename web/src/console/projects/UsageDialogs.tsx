@@ -11,7 +11,7 @@ import {saveFile} from "../ui/files";
 import {Prose, capitalized, count, number} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
 import {loadProjects} from "./list";
-import {hasSpeech, hasUnclassified, usageCsv} from "./usageCsv";
+import {hasSpeech, hasUnclassified, type NamedUsage, usageCsv} from "./usageCsv";
 
 /** The nodes keep usage for 400 days. */
 const OFFERED_MONTHS = 13;
@@ -75,7 +75,7 @@ function MonthField(binding: {value: string; onValue(month: string): void}) {
   return <Field label="Month (UTC)" options={months.map((month) => [month, month])} {...binding} />;
 }
 
-function saveUsage(name: string, usages: ProjectUsage[]) {
+function saveUsage(name: string, usages: NamedUsage[]) {
   // The name keeps the warning, which a file for billing must not lose.
   const isPartial = usages.some(({problems}) => problems.length > 0);
   saveFile(`usage-${name}${isPartial ? "-partial" : ""}.csv`, "text/csv", [usageCsv(usages)]);
@@ -84,7 +84,7 @@ function saveUsage(name: string, usages: ProjectUsage[]) {
 export function UsageDialog({project: {id, name}, onClose}: {project: Project; onClose(): void}) {
   const [month, setMonth] = useState(monthsAgo(0));
   const query = useQuery("slow", () => admin("GetProjectUsage", {id, month}), [id, month]);
-  const usages = query.data ? [query.data] : [];
+  const usages = query.data ? [{...query.data, name}] : [];
   return (
     <Dialog title={`Usage of ${name || id}`} onClose={onClose}>
       <MonthField value={month} onValue={setMonth} />
@@ -101,9 +101,11 @@ export function UsageDialog({project: {id, name}, onClose}: {project: Project; o
 }
 
 async function exportUsage(month: string) {
-  const usages: ProjectUsage[] = [];
+  const usages: NamedUsage[] = [];
   // One at a time, because each request reads the statistics of every node.
-  for (const {id} of (await loadProjects()).items) usages.push(await admin("GetProjectUsage", {id, month}));
+  for (const {id, name} of (await loadProjects()).items) {
+    usages.push({...(await admin("GetProjectUsage", {id, month})), name});
+  }
   saveUsage(month, usages);
   return usages;
 }

@@ -13,9 +13,13 @@ const HEADER = [
   "complete",
   "transcription_seconds",
   "speech_characters",
+  "name",
 ];
 const KINDS = ["lent_carriers", "own_carriers", "extensions"] as const;
 const DIRECTIONS = ["inbound", "outbound"] as const;
+
+/** With the name of the project, which the node's answer lacks. */
+export type NamedUsage = ProjectUsage & {name: string};
 
 /** Only the calls that release 0.2.0 has counted lack a kind. */
 export const hasUnclassified = ({unclassified}: ProjectUsage) =>
@@ -24,18 +28,18 @@ export const hasUnclassified = ({unclassified}: ProjectUsage) =>
 export const hasSpeech = (usage: ProjectUsage) =>
   Number(usage.transcription_seconds) > 0 || Number(usage.speech_characters) > 0;
 
-function toRows(usage: ProjectUsage) {
-  const {id, month, transcription_seconds, speech_characters} = usage;
+function toRows(usage: NamedUsage) {
+  const {id, name, month, transcription_seconds, speech_characters} = usage;
   const isComplete = usage.problems.length === 0;
   const kinds = hasUnclassified(usage) ? ([...KINDS, "unclassified"] as const) : KINDS;
   const rows = kinds.flatMap((kind) =>
     DIRECTIONS.map((direction) => {
       const {calls, seconds, minutes} = usage[kind][direction];
-      return [id, month, kind, direction, calls, seconds, minutes, isComplete, 0, 0];
+      return [id, month, kind, direction, calls, seconds, minutes, isComplete, 0, 0, name];
     }),
   );
-  const speech = [id, month, "speech", "", 0, 0, 0, isComplete, transcription_seconds, speech_characters];
+  const speech = [id, month, "speech", "", 0, 0, 0, isComplete, transcription_seconds, speech_characters, name];
   return hasSpeech(usage) ? [...rows, speech] : rows;
 }
 
-export const usageCsv = (usages: ProjectUsage[]) => [HEADER, ...usages.flatMap(toRows)].map(csvLine).join("");
+export const usageCsv = (usages: NamedUsage[]) => [HEADER, ...usages.flatMap(toRows)].map(csvLine).join("");

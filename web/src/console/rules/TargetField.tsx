@@ -1,0 +1,186 @@
+// The controls that choose a target: first its kind, and then one of the project's rules, agents or accounts.
+import {Plus} from "lucide-preact";
+import type {ComponentChild} from "preact";
+import {useState} from "preact/hooks";
+import {Button, Field, type FieldProps} from "../../shared/components";
+import type {Settings} from "../api/messages";
+import {DESTINATIONS, destinationOf, type DestinationKind} from "../catalog/destination";
+import type {Creation} from "../catalog/draft";
+import {OutboundField} from "../catalog/SettingField";
+import {Choices} from "../ui/Choices";
+import {targetNames} from "../ways/links";
+import {useAccounts, useInboundRules, useKnownAgents} from "./choices";
+import {RING_ACCOUNTS, parseTarget, ringAccounts, trunkAttribute, withTarget} from "./exits";
+
+/** Lets a control edit several attributes of its rule. */
+export interface AttributesBinding {
+  attributes: Settings;
+  errorOf(attribute: string): string | undefined;
+  onAttributes(attributes: Settings): void;
+  /** Opens the form for a target that does not exist yet. */
+  onCreate(creation: Creation): void;
+}
+
+/**
+ * A newcomer looks for voicemail, and does not know that it takes a rule. So the usual destinations of such rules are
+ * choices of their own.
+ */
+const CHOICES: Record<string, {label: string; kind: string; destination?: DestinationKind}> = {
+  agent: {label: "An agent", kind: "agent"},
+  "agent-rule": {label: "An agent, with a fallback if it is down", kind: "rule", destination: "agent"},
+  account: {label: "One phone", kind: "account"},
+  "phone-rule": {label: "Several phones", kind: "rule", destination: "phone"},
+  "voicemail-rule": {label: "Voicemail", kind: "rule", destination: "voicemail"},
+  number: {label: "An outside number", kind: "number"},
+  room: {label: "A room", kind: "room"},
+  rule: {label: "Another rule", kind: "rule"},
+};
+
+type ListProps = FieldProps & {value: string; onCreate(): void};
+
+/** A stored value stays among the options even if it is an id or an extension, or its object is gone. */
+function withPresent(options: Map<string, string>, value: string): [string, string][] {
+  const all = new Map([["", options.size > 0 ? "Choose…" : "None yet: create one"], ...options]);
+  return [...all.set(value, all.get(value) ?? value)];
+}
+
+/** With `destination`, it lists only the rules that have it. */
+export function RuleList({destination, onCreate, ...field}: ListProps & {destination?: DestinationKind}) {
+  const rules = useInboundRules();
+  const names = targetNames(rules);
+  const options = rules
+    .map((rule, index) => ({name: names[index], ...destinationOf(rule)}))
+    .filter(({kind, target}) => kind === (destination ?? kind) && !(kind === "number" && target === "dialled"))
+    .map(({name, kind}): [string, string] => [name, `${name} (${DESTINATIONS[kind].label})`]);
+  return (
+    <div class="with-button">
+      <Field {...field} options={withPresent(new Map(options), field.value)} />
+      <Button icon={Plus} onClick={onCreate}>
+        New rule
+      </Button>
+    </div>
+  );
+}
+
+function AccountList({onCreate, ...field}: ListProps) {
+  const all = useAccounts("");
+  const found = useAccounts(all.hasMore ? field.value : "");
+  const values = all.hasMore
+    ? {suggestions: Object.fromEntries(found.labels)}
+    : {options: withPresent(all.labels, field.value)};
+  return (
+    <div class="with-button">
+      <Field {...field} {...values} />
+      <Button icon={Plus} onClick={onCreate}>
+        New account
+      </Button>
+    </div>
+  );
+}
+
+const AgentList = (field: FieldProps) => <Field {...field} suggestions={useKnownAgents()} />;
+
+interface Props extends AttributesBinding {
+  /** The attribute with the target. */
+  exit: string;
+  label: string;
+  hint?: string;
+  /** What happens without a target. Without this text, a target is required. */
+  unset?: string;
+  /** Stands before the kind of the target. */
+  before?: ComponentChild;
+}
+
+export function TargetField({exit, label, hint, unset, before, attributes, errorOf, onAttributes, onCreate}: Props) {
+  const {kind, name} = parseTarget(attributes[exit]);
+  const [picked, setPicked] = useState("");
+  const choice = CHOICES[picked]?.kind === kind ? picked : kind;
+  const destination = CHOICES[choice]?.destination;
+  const pick = (next: string) => {
+    setPicked(next);
+    // An empty value keeps the row of a menu's key.
+    const none = unset ? undefined : "";
+    onAttributes(withTarget(attributes, exit, next ? `${CHOICES[next].kind}:` : none));
+  };
+  const field = {
+    value: name,
+    required: true,
+    autocomplete: "off",
+    error: errorOf(exit),
+    onValue: (next: string) => onAttributes(withTarget(attributes, exit, `${kind}:${next}`)),
+  };
+  const trunk = trunkAttribute(exit);
+  const controls: Record<string, ComponentChild> = {
+    agent: <AgentList label="Agent" hint="The agent_name that its workers register with." {...field} />,
+    account: <AccountList label="Account" onCreate={() => onCreate({exit, kind: "account"})} {...field} />,
+    room: <Field label="Name of the room" {...field} />,
+    rule: (
+      <RuleList
+        label="Rule"
+        destination={destination}
+        onCreate={() => onCreate({exit, kind: "rule", destination})}
+        {...field}
+      />
+    ),
+    number: (
+      <>
+        <Field label="Phone number" placeholder="+15105550123" {...field} />
+        <OutboundField
+          label="Outbound trunk"
+          hint="Calls the number."
+          required
+          error={errorOf(trunk)}
+          value={attributes[trunk]}
+          onValue={(id) => onAttributes({...attributes, [trunk]: id || undefined})}
+        />
+      </>
+    ),
+  };
+  const options = Object.entries(CHOICES).map(([value, {label}]): [string, string] => [value, label]);
+  return (
+    <div class="target whole-row" role="group" aria-label={`Target: ${label}`}>
+      {before}
+      <Field
+        label={label}
+        name={exit}
+        hint={hint}
+        required={!unset}
+        options={[["", unset ?? "Choose…"], ...options]}
+        value={choice}
+        onValue={pick}
+      />
+      {controls[kind]}
+    </div>
+  );
+}
+
+export function RingAccounts({
+  label,
+  attributes,
+  errorOf,
+  onAttributes,
+  onCreate,
+}: AttributesBinding & {label: string}) {
+  const [search, setSearch] = useState("");
+  const {labels} = useAccounts(search);
+  const error = errorOf(RING_ACCOUNTS);
+  return (
+    <div class="vstack gap-2">
+      <Choices
+        label={label}
+        searchLabel="Find an account"
+        hint="Each phone registers with an account. If they ring in order, that is the order in which you select them."
+        options={labels}
+        value={ringAccounts(attributes)}
+        onSearch={setSearch}
+        onValue={(users) => onAttributes({...attributes, [RING_ACCOUNTS]: users.join(",") || undefined})}
+      />
+      {error && <div class="invalid-feedback d-block">{error}</div>}
+      <div>
+        <Button icon={Plus} name={RING_ACCOUNTS} onClick={() => onCreate({exit: RING_ACCOUNTS, kind: "account"})}>
+          New account
+        </Button>
+      </div>
+    </div>
+  );
+}
