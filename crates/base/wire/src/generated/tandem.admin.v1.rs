@@ -752,30 +752,75 @@ pub struct ExportResponse {
     #[prost(string, tag = "3")]
     pub next_page_token: ::prost::alloc::string::String,
 }
-/// One step that a call has taken from a rule to a target.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RuleHop {
-    /// Absent in a dry run.
-    #[prost(message, optional, tag = "1")]
-    pub time: ::core::option::Option<crate::well_known::Timestamp>,
-    /// The rule that the call has left.
+pub struct ListNumbersRequest {
+    /// The size of a page: 1,000 by default, and at most 10,000. Pages are shorter if thousands of rules apply to each number.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
     #[prost(string, tag = "2")]
-    pub rule_id: ::prost::alloc::string::String,
+    pub page_token: ::prost::alloc::string::String,
+    /// Only the numbers of this inbound trunk.
     #[prost(string, tag = "3")]
-    pub rule_name: ::prost::alloc::string::String,
-    /// Why it has left: "closed", "forward", "key-1" and so on, "otherwise" (silence or a wrong key), "unanswered", "wait",
-    /// "callback" or "twiml".
+    pub trunk_id: ::prost::alloc::string::String,
+    /// Only the numbers that contain these digits, and the blocks that contain this number.
     #[prost(string, tag = "4")]
-    pub exit: ::prost::alloc::string::String,
-    /// Such as "rule:night", "agent:support", "account:ann" or "room:lobby". "number" stands for any phone number.
-    #[prost(string, tag = "5")]
-    pub target: ::prost::alloc::string::String,
-    /// The rule that the target names. Empty for other targets.
+    pub search: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListNumbersResponse {
+    /// Ordered by number, and then by trunk. A number has one item for each trunk through which it can be called.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<NumberRouting>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// The calls to one number through one trunk.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NumberRouting {
+    /// A number; a prefix such as +1510555\*, or a range, for those of its numbers that have no item; or "\*" for all other numbers.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+    /// Empty if no inbound trunk accepts the number. "accounts" if a rule takes the calls of the project's own phones to it.
+    #[prost(string, tag = "2")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub trunk_name: ::prost::alloc::string::String,
+    /// The rules that can take a call, in the order in which they are tried. At most 20, which always include the last one.
+    /// Empty if all calls are rejected.
+    #[prost(message, repeated, tag = "4")]
+    pub rules: ::prost::alloc::vec::Vec<NumberRule>,
+    /// The number of rules that are left out.
+    #[prost(uint32, tag = "5")]
+    pub omitted_rules: u32,
+    /// The reason code for a call that none of the rules takes, such as "no-rule" or "no-trunk". Empty if the last rule takes
+    /// all remaining calls.
     #[prost(string, tag = "6")]
-    pub next_rule_id: ::prost::alloc::string::String,
-    /// The exit in words, such as "the caller pressed 1".
-    #[prost(string, tag = "7")]
-    pub cause: ::prost::alloc::string::String,
+    pub reason: ::prost::alloc::string::String,
+    /// Whether another project has the number, and routes its calls. The item then has neither rules nor a reason.
+    #[prost(bool, tag = "7")]
+    pub is_in_other_project: bool,
+}
+/// A rule that takes calls to a number.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NumberRule {
+    /// "built-in:account" for the number of an account.
+    #[prost(string, tag = "1")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub rule_name: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub destination: ::core::option::Option<RuleDestination>,
+    /// The calls that the rule is limited to, in words, such as "with PIN" or "from +15105550199". Empty for all calls.
+    #[prost(string, tag = "4")]
+    pub condition: ::prost::alloc::string::String,
+    /// The ways on from this rule, and from the rules that they lead to, each rule once and the nearest first. At most 64.
+    #[prost(message, repeated, tag = "5")]
+    pub links: ::prost::alloc::vec::Vec<RuleLink>,
+    /// Whether `links` leaves some out.
+    #[prost(bool, tag = "6")]
+    pub has_more_links: bool,
 }
 /// One step that calls can take from a rule to a target.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -814,6 +859,69 @@ pub struct RuleDestination {
     /// The routing callback, which may choose another destination for each call. Empty without one.
     #[prost(string, tag = "3")]
     pub callback_url: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCarrierSettingsRequest {
+    /// An inbound trunk. Empty for the settings that all trunks share.
+    #[prost(string, tag = "1")]
+    pub trunk_id: ::prost::alloc::string::String,
+}
+/// The settings that a carrier needs to send calls. They cover the ready gateways in the regions of the trunk and of its project.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CarrierSettings {
+    /// Domains first, then floating addresses, then the addresses of single gateways.
+    #[prost(message, repeated, tag = "1")]
+    pub uris: ::prost::alloc::vec::Vec<CarrierUri>,
+    /// The addresses from which SIP and RTP come, for the carrier's firewall.
+    #[prost(string, repeated, tag = "2")]
+    pub source_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The UDP ports of RTP, such as "10000-20000". Several if the gateways differ.
+    #[prost(string, repeated, tag = "3")]
+    pub rtp_ports: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The trunk's username for digest authentication. Empty without one.
+    #[prost(string, tag = "4")]
+    pub username: ::prost::alloc::string::String,
+    /// Reasons why a carrier may not reach these addresses, each with its remedy.
+    #[prost(string, repeated, tag = "5")]
+    pub notes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// An address to which a carrier sends calls.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CarrierUri {
+    /// Such as "sip:sip.example.com:5061;transport=tls".
+    #[prost(string, tag = "1")]
+    pub uri: ::prost::alloc::string::String,
+    /// "UDP", "TCP" or "TLS".
+    #[prost(string, tag = "2")]
+    pub transport: ::prost::alloc::string::String,
+    /// "domain", "floating" or "gateway".
+    #[prost(string, tag = "3")]
+    pub kind: ::prost::alloc::string::String,
+}
+/// One step that a call has taken from a rule to a target.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleHop {
+    /// Absent in a dry run.
+    #[prost(message, optional, tag = "1")]
+    pub time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The rule that the call has left.
+    #[prost(string, tag = "2")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub rule_name: ::prost::alloc::string::String,
+    /// Why it has left: "closed", "forward", "key-1" and so on, "otherwise" (silence or a wrong key), "unanswered", "wait",
+    /// "callback" or "twiml".
+    #[prost(string, tag = "4")]
+    pub exit: ::prost::alloc::string::String,
+    /// Such as "rule:night", "agent:support", "account:ann" or "room:lobby". "number" stands for any phone number.
+    #[prost(string, tag = "5")]
+    pub target: ::prost::alloc::string::String,
+    /// The rule that the target names. Empty for other targets.
+    #[prost(string, tag = "6")]
+    pub next_rule_id: ::prost::alloc::string::String,
+    /// The exit in words, such as "the caller pressed 1".
+    #[prost(string, tag = "7")]
+    pub cause: ::prost::alloc::string::String,
 }
 /// Names a recorded call, or describes an inbound call for a dry run.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1872,114 +1980,6 @@ pub struct GetLeaderRevisionResponse {
     /// Has all changes that were acknowledged before the request.
     #[prost(uint64, tag = "1")]
     pub revision: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListNumbersRequest {
-    /// The size of a page: 1,000 by default, and at most 10,000. Pages are shorter if thousands of rules apply to each number.
-    #[prost(uint32, tag = "1")]
-    pub limit: u32,
-    /// `next_page_token` of the previous page.
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-    /// Only the numbers of this inbound trunk.
-    #[prost(string, tag = "3")]
-    pub trunk_id: ::prost::alloc::string::String,
-    /// Only the numbers that contain these digits, and the blocks that contain this number.
-    #[prost(string, tag = "4")]
-    pub search: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListNumbersResponse {
-    /// Ordered by number, and then by trunk. A number has one item for each trunk through which it can be called.
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<NumberRouting>,
-    /// Empty on the last page.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// The calls to one number through one trunk.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct NumberRouting {
-    /// A number; a prefix such as +1510555\*, or a range, for those of its numbers that have no item; or "\*" for all other numbers.
-    #[prost(string, tag = "1")]
-    pub number: ::prost::alloc::string::String,
-    /// Empty if no inbound trunk accepts the number. "accounts" if a rule takes the calls of the project's own phones to it.
-    #[prost(string, tag = "2")]
-    pub trunk_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub trunk_name: ::prost::alloc::string::String,
-    /// The rules that can take a call, in the order in which they are tried. At most 20, which always include the last one.
-    /// Empty if all calls are rejected.
-    #[prost(message, repeated, tag = "4")]
-    pub rules: ::prost::alloc::vec::Vec<NumberRule>,
-    /// The number of rules that are left out.
-    #[prost(uint32, tag = "5")]
-    pub omitted_rules: u32,
-    /// The reason code for a call that none of the rules takes, such as "no-rule" or "no-trunk". Empty if the last rule takes
-    /// all remaining calls.
-    #[prost(string, tag = "6")]
-    pub reason: ::prost::alloc::string::String,
-    /// Whether another project has the number, and routes its calls. The item then has neither rules nor a reason.
-    #[prost(bool, tag = "7")]
-    pub is_in_other_project: bool,
-}
-/// A rule that takes calls to a number.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct NumberRule {
-    /// "built-in:account" for the number of an account.
-    #[prost(string, tag = "1")]
-    pub rule_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub rule_name: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "3")]
-    pub destination: ::core::option::Option<RuleDestination>,
-    /// The calls that the rule is limited to, in words, such as "with PIN" or "from +15105550199". Empty for all calls.
-    #[prost(string, tag = "4")]
-    pub condition: ::prost::alloc::string::String,
-    /// The ways on from this rule, and from the rules that they lead to, each rule once and the nearest first. At most 64.
-    #[prost(message, repeated, tag = "5")]
-    pub links: ::prost::alloc::vec::Vec<RuleLink>,
-    /// Whether `links` leaves some out.
-    #[prost(bool, tag = "6")]
-    pub has_more_links: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetCarrierSettingsRequest {
-    /// An inbound trunk. Empty for the settings that all trunks share.
-    #[prost(string, tag = "1")]
-    pub trunk_id: ::prost::alloc::string::String,
-}
-/// The settings that a carrier needs to send calls. They cover the ready gateways in the regions of the trunk and of its project.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CarrierSettings {
-    /// Domains first, then floating addresses, then the addresses of single gateways.
-    #[prost(message, repeated, tag = "1")]
-    pub uris: ::prost::alloc::vec::Vec<CarrierUri>,
-    /// The addresses from which SIP and RTP come, for the carrier's firewall.
-    #[prost(string, repeated, tag = "2")]
-    pub source_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The UDP ports of RTP, such as "10000-20000". Several if the gateways differ.
-    #[prost(string, repeated, tag = "3")]
-    pub rtp_ports: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The trunk's username for digest authentication. Empty without one.
-    #[prost(string, tag = "4")]
-    pub username: ::prost::alloc::string::String,
-    /// Reasons why a carrier may not reach these addresses, each with its remedy.
-    #[prost(string, repeated, tag = "5")]
-    pub notes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// An address to which a carrier sends calls.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CarrierUri {
-    /// Such as "sip:sip.example.com:5061;transport=tls".
-    #[prost(string, tag = "1")]
-    pub uri: ::prost::alloc::string::String,
-    /// "UDP", "TCP" or "TLS".
-    #[prost(string, tag = "2")]
-    pub transport: ::prost::alloc::string::String,
-    /// "domain", "floating" or "gateway".
-    #[prost(string, tag = "3")]
-    pub kind: ::prost::alloc::string::String,
 }
 /// A project. Its API keys reach only its own trunks, rules, rooms, calls and recordings.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
