@@ -12,6 +12,7 @@ mod lending;
 mod limits;
 pub(crate) mod projects;
 pub(crate) mod secrets;
+pub(crate) mod targets;
 #[cfg(test)]
 mod tests;
 
@@ -25,12 +26,12 @@ use tandem_model::{
     RouteSet, Timestamp, TrunkId, Webhook, WebhookId, WebhookKey, international_prefix,
 };
 
+use self::targets::RuleNames;
 use crate::claims::{Claim, ClaimIndex, Scope};
 use crate::lent::LentCarriers;
 use crate::number_owners::{NumberOwners, Pattern};
 use crate::numbers::{NumberIndex, contains_number};
 use crate::object::stamps;
-use crate::rule_graph::RuleNames;
 use crate::{Accounts, Change, Event, Object, ObjectId};
 
 /// The trunks, route sets, rules, country routes, webhooks and accounts of one project at one revision, and the carriers
@@ -192,10 +193,6 @@ impl ProjectCatalog {
     #[must_use]
     pub fn dispatch_rule(&self, id: &DispatchRuleId) -> Option<&Arc<DispatchRule>> {
         self.dispatch_rules.get(id)
-    }
-
-    pub(crate) fn rule_names(&self) -> &RuleNames {
-        &self.rule_names
     }
 
     /// The entry for exactly this destination, without falling back to the default entry.

@@ -52,6 +52,7 @@ pub use audit::{AuditEntry, AuditedAction};
 pub use catalog::ProjectCatalog;
 pub use catalog::cluster::ClusterCatalog;
 pub use catalog::projects::Projects;
+pub use catalog::targets::{InvalidTarget, rule_targets};
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
@@ -71,7 +72,6 @@ pub use refusal::Refusal;
 pub use reseal::{Resealer, Resealing};
 pub use revocations::{TokenRevocation, TokenRevocations, TokensRevoked};
 pub use rollback::Rollback;
-pub use rule_graph::{InvalidTarget, rule_targets};
 pub use validate::{attribute_warnings, check_call, check_has_codec, check_inline_trunk};
 pub use vault::{
     RESEALED_TOGETHER, Rotation, Rotations, SecretId, SecretKind, VaultCommand, VaultEvent,

@@ -9,32 +9,17 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use tandem_model::{
-    DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleAttributes, RuleDirection,
-    RuleExit, Timestamp, UrlAttribute, attribute,
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleAttributes, RuleExit, Timestamp,
+    UrlAttribute,
 };
 
-use crate::hash_index::{HashIndex, hash_of};
 use crate::object::stamps;
 use crate::route_graph::in_use;
-use crate::{Event, Object, ProjectCatalog, Refusal};
+use crate::{Event, InvalidTarget, Object, ProjectCatalog, Refusal, rule_targets};
 
 const FIELD: &str = "dispatch_rule.attributes";
 /// The most rules of a loop that its refusal names.
 const MAX_NAMED: usize = 8;
-
-/// Why a call cannot continue at a name. The text tells the user what to do.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum InvalidTarget {
-    /// No rule for inbound calls has the name or the id.
-    #[error("no rule of this project has that name: create that rule first, or correct the name")]
-    Missing,
-    /// Several rules have the name.
-    #[error("several rules would have that name: give them different names, or write an id")]
-    Ambiguous,
-    /// Any caller of the referrer could dial through the target.
-    #[error("a rule that forwards to the dialled number cannot be a target: choose another rule")]
-    ForwardsToDialled,
-}
 
 /// A change that would leave a target invalid, or make a loop.
 pub(crate) struct TargetRefusal {
@@ -63,107 +48,6 @@ impl From<TargetRefusal> for Refusal {
     fn from(refused: TargetRefusal) -> Self {
         refused.refusal
     }
-}
-
-/// Finds rules by their own names, and by the names in their targets.
-#[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub(crate) struct RuleNames {
-    own: HashIndex<DispatchRuleId>,
-    of_targets: HashIndex<DispatchRuleId>,
-}
-
-impl RuleNames {
-    pub(crate) fn replace(&mut self, before: Option<&DispatchRule>, now: Option<&DispatchRule>) {
-        if let Some(rule) = before {
-            self.change(rule, HashIndex::remove);
-        }
-        if let Some(rule) = now {
-            self.change(rule, HashIndex::insert);
-        }
-    }
-
-    fn change(
-        &mut self,
-        rule: &DispatchRule,
-        change: fn(&mut HashIndex<DispatchRuleId>, u64, &DispatchRuleId),
-    ) {
-        let name = rule.spec.name.trim();
-        if !name.is_empty() {
-            change(&mut self.own, hash_of(&name), &rule.id);
-        }
-        for (_, target) in rule_targets(&rule.spec) {
-            change(&mut self.of_targets, hash_of(&&*target), &rule.id);
-        }
-    }
-}
-
-impl ProjectCatalog {
-    /// The rule at which a call continues for the target `rule:NAME`. An id outranks a name.
-    ///
-    /// # Errors
-    /// [`InvalidTarget`].
-    pub fn target_rule(&self, name: &str) -> Result<&Arc<DispatchRule>, InvalidTarget> {
-        let is_inbound = |rule: &&Arc<DispatchRule>| rule.direction() == RuleDirection::Inbound;
-        let by_id = DispatchRuleId::try_new(name)
-            .ok()
-            .and_then(|id| self.dispatch_rule(&id))
-            .filter(is_inbound);
-        let mut by_name = self
-            .rule_names()
-            .own
-            .get(hash_of(&name))
-            .filter_map(|id| self.dispatch_rule(id))
-            .filter(|rule| rule.spec.name.trim() == name)
-            .filter(is_inbound);
-        let rule = match by_id {
-            Some(rule) => rule,
-            None => {
-                let first = by_name.next().ok_or(InvalidTarget::Missing)?;
-                by_name
-                    .next()
-                    .map_or(Ok(first), |_| Err(InvalidTarget::Ambiguous))?
-            }
-        };
-        if rule.spec.forwards_to_dialled() {
-            return Err(InvalidTarget::ForwardsToDialled);
-        }
-        Ok(rule)
-    }
-
-    /// Whether a stored rule leads to this one. An application may still name a rule to which none does.
-    #[must_use]
-    pub fn is_target(&self, rule: &DispatchRule) -> bool {
-        self.referrers(rule).next().is_some()
-    }
-
-    /// The rules with a target that has the name or the id of this rule.
-    fn referrers<'a>(
-        &'a self,
-        rule: &'a DispatchRule,
-    ) -> impl Iterator<Item = &'a Arc<DispatchRule>> {
-        [rule.spec.name.trim(), rule.id.as_str()]
-            .into_iter()
-            .flat_map(|name| self.rule_names().of_targets.get(hash_of(&name)))
-            .filter_map(|id| self.dispatch_rule(id))
-    }
-}
-
-/// The names after `rule:` in the attributes of a rule, including those in its own TwiML.
-#[must_use]
-pub fn rule_targets(spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
-    let of_policies = spec
-        .exits()
-        .filter_map(|(exit, target)| Some((exit, target.rule()?.into())));
-    // Most documents name no rule, and need not be parsed.
-    let of_twiml = spec
-        .attributes
-        .get(attribute::VOICE_TWIML)
-        .filter(|text| text.contains(Fallback::RULE_PREFIX))
-        .and_then(|text| tandem_twiml::parse(text, None).ok())
-        .into_iter()
-        .flat_map(|document| document.verbs)
-        .filter_map(|verb| Some((RuleExit::Twiml, verb.rule()?.into())));
-    of_policies.chain(of_twiml).collect()
 }
 
 /// Adds the events by which referrers follow a new name, and then checks the targets that the events concern.

@@ -13,7 +13,7 @@ use std::time::Instant;
 use tandem_call::{CallStatus, Input, Output};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_model::{
-    AnsweredBy, DtmfMethod, ProjectId, ReasonCode, SpeechEvent, StatusEvent, attribute,
+    AnsweredBy, DtmfMethod, ProjectId, ReasonCode, RuleExit, SpeechEvent, StatusEvent, attribute,
 };
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::LegReport;
@@ -47,6 +47,11 @@ impl LiveCall {
     /// Ends the call with BYE, CANCEL or a refusal, whichever its state allows.
     pub(crate) fn end(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
         self.feed(Input::HangupRequested(reason), cx);
+    }
+
+    /// Continues at the rule that is the fallback of the call's phones. `None` if that cannot take the call.
+    pub(super) fn continue_unanswered(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
+        continuation::take_exit(self, RuleExit::Unanswered, cx).ok()
     }
 
     /// Passes an input to the state machine. [`Self::drive`] must follow.

@@ -20,7 +20,7 @@ use tandem_audio::Sound;
 use tandem_call::ringing::{Parties, Purpose, Rings, RingsOutput, RuleFallback, Verdict};
 use tandem_call::{Input, RingOutcome};
 use tandem_dispatch::BuiltInRule;
-use tandem_model::{ParticipantSid, ReasonCode, RuleExit};
+use tandem_model::{ParticipantSid, ReasonCode};
 use tandem_outbound::{
     Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Ringer,
     Settlement,
@@ -33,7 +33,6 @@ use tokio::sync::oneshot;
 
 use self::callees::Callees;
 use self::transfer::AccountTransfer;
-use super::inbound::continuation;
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
@@ -438,7 +437,7 @@ fn begin_fallback(
                 .replace_agents(&call.id, Some(&name), cx.services)
         }
         RuleFallback::Room(room) => move_room::to_fallback(call, room, cx),
-        RuleFallback::Rule => return continuation::take_exit(call, RuleExit::Unanswered, cx).ok(),
+        RuleFallback::Rule => return call.continue_unanswered(cx),
     };
     has_begun.then_some(Input::Rung(RingOutcome::FellBack))
 }
