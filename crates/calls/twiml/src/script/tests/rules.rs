@@ -70,6 +70,6 @@ fn only_whole_names_in_redirects_are_renamed() {
     let text = "<Say>rule:a</Say><Redirect>rule:aa</Redirect><Redirect>\n rule:a\n</Redirect>";
     assert_eq!(
         rename_rule(text, "a", "R&D"),
-        "<Say>rule:a</Say><Redirect>rule:aa</Redirect><Redirect>\n rule:R&amp;D</Redirect>"
+        "<Say>rule:a</Say><Redirect>rule:aa</Redirect><Redirect>\n rule:R&#38;D</Redirect>"
     );
 }
