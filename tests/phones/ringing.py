@@ -854,7 +854,7 @@ def test_early_media():
 
 def test_early_media_replaces_the_ringback_of_a_wait():
     server, trunk = provider()
-    number = rule({"tandem.wait.timeout": "1s", "tandem.wait.fallback": "number:+49301234567", "tandem.wait.trunk": trunk})
+    number = rule({"tandem.route.forward": "number:+49301234567", "tandem.route.trunk": trunk, "tandem.wait.timeout": "1m"})
     carrier = DeskPhone("+49302000", gateways[0], PROVIDER_HOST)
     ear, voice = with_audio(carrier, PROVIDER_HOST), with_audio(server, PROVIDER_HOST)
     call, ringing = carrier.dialog_to(number).send("INVITE"), server.rings().answer(183)
