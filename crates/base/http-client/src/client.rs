@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http::header::{HOST, LOCATION, SET_COOKIE};
+use http::header::{HOST, LOCATION, RETRY_AFTER, SET_COOKIE};
 use http::{Request, Response, StatusCode, Uri};
 use rustls::ClientConfig;
 use tandem_tasks::lock;
@@ -61,7 +61,7 @@ impl HttpClient {
     }
 
     /// Like [`Self::send`], but returns a body of up to `max_body` bytes if the status is 2xx. Other responses have only
-    /// their status, and a redirection also its `Location` and its cookies.
+    /// their status and their `Retry-After`. A redirection has its `Location` and its cookies instead.
     ///
     /// # Errors
     /// [`RequestError`].
@@ -93,15 +93,17 @@ impl HttpClient {
         // Only the status is passed on, or a requester could read the error pages of other servers through this node.
         let mut failure = Response::default();
         *failure.status_mut() = head.status;
-        if head.status.is_redirection() {
-            let fields = head
-                .headers
-                .iter()
-                .filter(|(name, _)| [LOCATION, SET_COOKIE].contains(name));
-            failure
-                .headers_mut()
-                .extend(fields.map(|(name, value)| (name.clone(), value.clone())));
-        }
+        let passed_on: &[_] = if head.status.is_redirection() {
+            &[LOCATION, SET_COOKIE]
+        } else {
+            &[RETRY_AFTER]
+        };
+        let fields = head
+            .headers
+            .iter()
+            .filter(|(name, _)| passed_on.contains(name))
+            .map(|(name, value)| (name.clone(), value.clone()));
+        failure.headers_mut().extend(fields);
         Ok(failure)
     }
 

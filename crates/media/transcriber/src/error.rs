@@ -30,7 +30,17 @@ pub enum TranscriptionError {
     /// The server is unreachable, or its response is broken or too long.
     #[error("the speech recogniser has failed: {0}")]
     Request(#[from] RequestError),
-    /// The status is not 2xx.
+    /// The status is 429 or 503, and no time is left to ask again.
+    #[error(
+        "the speech recogniser has responded with {status}, and is busy for longer than transcription.timeout allows"
+    )]
+    Overloaded {
+        /// The response's status.
+        status: StatusCode,
+        /// The pause that the server has asked for.
+        retry_after: Option<Duration>,
+    },
+    /// The status is another one than 2xx.
     #[error("the speech recogniser has responded with {0}")]
     Status(StatusCode),
     /// The body has another form than OpenAI's.
@@ -60,6 +70,7 @@ impl TranscriptionError {
             Self::NoRecording => ReasonCode::RecordingFailed,
             Self::InvalidSettings
             | Self::Request(_)
+            | Self::Overloaded { .. }
             | Self::Status(_)
             | Self::InvalidResponse
             | Self::TooLong(_) => ReasonCode::TranscriptionFailed,
@@ -73,6 +84,7 @@ impl TranscriptionError {
             Self::Timeout(_)
                 | Self::InvalidSettings
                 | Self::Request(_)
+                | Self::Overloaded { .. }
                 | Self::Status(_)
                 | Self::InvalidResponse
         )
@@ -86,7 +98,7 @@ impl TranscriptionError {
             Self::Busy => StepError::Busy,
             Self::Timeout(_) | Self::Stopping => StepError::Timeout,
             Self::Request(error) => error.step_error(),
-            Self::Status(_) => StepError::Status,
+            Self::Overloaded { .. } | Self::Status(_) => StepError::Status,
             Self::TooLong(_) => StepError::TooLong,
             Self::NotConfigured
             | Self::InvalidSettings
@@ -95,11 +107,11 @@ impl TranscriptionError {
         }
     }
 
-    /// Whether another attempt may succeed. 500 is not among these, because local servers send it for a wrong model or language.
+    /// Whether the way to the server has failed, so that another attempt may succeed. 500 is not among these, because local servers send it for a wrong model or language.
     pub(crate) fn is_transient(&self) -> bool {
         matches!(
             self,
             Self::Request(RequestError::Io(_) | RequestError::Http(_))
-        ) || matches!(self, Self::Status(status) if matches!(status.as_u16(), 429 | 502..=504))
+        ) || matches!(self, Self::Status(status) if matches!(status.as_u16(), 502 | 504))
     }
 }

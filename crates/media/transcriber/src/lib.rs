@@ -8,10 +8,11 @@ mod form;
 mod meter;
 mod recogniser;
 mod response;
+mod retry;
 mod transcriber;
 
 pub use error::TranscriptionError;
 pub use meter::TranscriptionMeter;
 pub use recogniser::Recogniser;
-pub use response::parse_response;
+pub use response::{is_hallucination, parse_response};
 pub use transcriber::{PendingMessage, Transcriber, TranscriptionRequest};

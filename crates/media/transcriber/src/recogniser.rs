@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::Request;
-use http::header::{AUTHORIZATION, CONTENT_TYPE};
+use http::header::{AUTHORIZATION, CONTENT_TYPE, RETRY_AFTER};
+use http::{Request, StatusCode};
 use tandem_http_client::{ChosenBy, HttpClient};
 use tandem_model::{Region, Transcript, WebhookUrl};
-use tokio::time::sleep;
 
 use crate::form::Form;
+use crate::retry::parse_retry_after;
 use crate::{TranscriptionError, parse_response};
 
 /// The most bytes of a response. The longest message takes about 50 KiB as `verbose_json`.
@@ -36,32 +36,12 @@ pub struct Recogniser {
 }
 
 impl Recogniser {
-    /// Sends a WAV file. After a transient failure, it waits for the next of `retry_pauses`, and sends the file again.
-    pub(crate) async fn recognise(
+    /// The request for the text of a WAV file. Its clones share the body.
+    pub(crate) fn request(
         &self,
         form: Form,
-        wav: Bytes,
-        retry_pauses: &[Duration],
-        http: &HttpClient,
-    ) -> Result<Option<Transcript>, TranscriptionError> {
-        let request = self
-            .request(form, &wav)
-            .map_err(|_| TranscriptionError::InvalidSettings)?;
-        // The request has a copy, and a message takes megabytes.
-        drop(wav);
-        for pause in retry_pauses {
-            match send(request.clone(), http).await {
-                Err(error) if error.is_transient() => {
-                    tracing::debug!(%error, "a request to the speech recogniser is repeated");
-                    sleep(*pause).await;
-                }
-                result => return result,
-            }
-        }
-        send(request, http).await
-    }
-
-    fn request(&self, form: Form, wav: &[u8]) -> http::Result<Request<Bytes>> {
+        wav: &[u8],
+    ) -> Result<Request<Bytes>, TranscriptionError> {
         let format = if self.reports_confidence {
             "verbose_json"
         } else {
@@ -75,19 +55,31 @@ impl Recogniser {
         if let Some(key) = &self.api_key {
             request = request.header(AUTHORIZATION, format!("Bearer {key}"));
         }
-        request.body(form.into_body(wav))
+        request
+            .body(form.into_body(wav))
+            .map_err(|_| TranscriptionError::InvalidSettings)
     }
 }
 
-async fn send(
+pub(crate) async fn send(
     request: Request<Bytes>,
     http: &HttpClient,
 ) -> Result<Option<Transcript>, TranscriptionError> {
     let response = http
         .fetch(request, ChosenBy::Operator, MAX_RESPONSE_LEN)
         .await?;
-    if !response.status().is_success() {
-        return Err(TranscriptionError::Status(response.status()));
+    match response.status() {
+        status if status.is_success() => parse_response(response.body()),
+        status @ (StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) => {
+            let retry_after = response
+                .headers()
+                .get(RETRY_AFTER)
+                .and_then(|value| parse_retry_after(value, tandem_telemetry::now()));
+            Err(TranscriptionError::Overloaded {
+                status,
+                retry_after,
+            })
+        }
+        status => Err(TranscriptionError::Status(status)),
     }
-    parse_response(response.body())
 }

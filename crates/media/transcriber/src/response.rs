@@ -5,6 +5,16 @@ use tandem_model::Transcript;
 
 use crate::TranscriptionError;
 
+/// The phrases that Whisper makes of a cough or a laugh. It has learnt them from subtitles.
+const HALLUCINATIONS: [&str; 6] = [
+    "you",
+    "thank you",
+    "thanks for watching",
+    "thank you for watching",
+    "bye",
+    "the end",
+];
+
 /// The formats `json` and `verbose_json`. Only the latter has segments.
 #[derive(Deserialize)]
 struct Response {
@@ -40,6 +50,21 @@ pub fn parse_response(body: &[u8]) -> Result<Option<Transcript>, TranscriptionEr
     Ok(plain
         .contains(char::is_alphanumeric)
         .then(|| Transcript::new(text, confidence)))
+}
+
+/// Whether a recogniser is known to invent this text for a sound without words. A caller may have said it all the same.
+#[must_use]
+pub fn is_hallucination(transcript: &Transcript) -> bool {
+    transcript
+        .reveal()
+        .split(['.', '!', '?', ','])
+        .map(str::trim)
+        .filter(|phrase| !phrase.is_empty())
+        .all(|phrase| {
+            HALLUCINATIONS
+                .iter()
+                .any(|known| known.eq_ignore_ascii_case(phrase))
+        })
 }
 
 /// Removes the descriptions of sounds that Whisper has learnt from subtitles, and leaves single blanks between the words.
@@ -82,6 +107,22 @@ mod tests {
             let body = json!({"text": text, "segments": null}).to_string();
             let transcript = parse_response(body.as_bytes()).unwrap();
             assert_eq!(transcript.as_ref().map(Transcript::reveal), words);
+        }
+    }
+
+    #[test]
+    fn only_whole_stock_phrases_are_hallucinations() {
+        for (text, expected) in [
+            ("You", true),
+            ("Thank you. Thank you!", true),
+            ("Yes, thank you.", false),
+            ("Yes.", false),
+        ] {
+            assert_eq!(
+                is_hallucination(&Transcript::new(text, None)),
+                expected,
+                "{text}"
+            );
         }
     }
 

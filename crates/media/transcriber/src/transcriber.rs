@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use http::Request;
 use tandem_audio::wav_header;
 use tandem_health::{Check, Incident};
 use tandem_http_client::HttpClient;
@@ -15,9 +16,11 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::form::Form;
+use crate::recogniser::send;
+use crate::retry::Retries;
 use crate::{Recogniser, TranscriptionError, TranscriptionMeter};
 
-/// One quick retry, because the caller waits in silence.
+/// One quick retry for an unreachable server, because the caller waits in silence.
 const UTTERANCE_RETRY_PAUSES: &[Duration] = &[Duration::from_millis(100)];
 const MESSAGE_RETRY_PAUSES: &[Duration] = &[Duration::from_millis(500), Duration::from_secs(2)];
 /// The most messages that are being recorded, wait, or are being transcribed.
@@ -181,28 +184,39 @@ impl Shared {
 
     async fn transcribe_utterance(self: &Arc<Self>, request: TranscriptionRequest<'_>) -> Outcome {
         self.check(request.residency, &**request.meter)?;
-        let limit = self.recogniser.timeout;
-        let deadline = Instant::now() + limit;
+        let deadline = Instant::now() + self.recogniser.timeout;
+        let form = Form::new(request.language, request.hints);
+        let upload = self.recogniser.request(form, &request.to_wav())?;
+        let mut retries = Retries::new(UTTERANCE_RETRY_PAUSES, deadline);
+        loop {
+            match self.send_in_turn(upload.clone(), request, deadline).await {
+                Err(error) => retries.wait(error).await?,
+                text => return text,
+            }
+        }
+    }
+
+    /// Each attempt has its own turn, so a pause keeps no other call waiting, and ends when the caller hangs up.
+    async fn send_in_turn(
+        self: &Arc<Self>,
+        upload: Request<Bytes>,
+        request: TranscriptionRequest<'_>,
+        deadline: Instant,
+    ) -> Outcome {
         let turn = busy_after(deadline, self.turns.acquire(request.owner)).await?;
         let permit = busy_after(deadline, self.requests.acquire(request.owner)).await?;
-        let shared = Arc::clone(self);
+        let http = Arc::clone(&self.http);
         let meter = Arc::clone(request.meter);
-        let form = Form::new(request.language, request.hints);
-        let wav = request.to_wav();
         let length = request.length();
         let text = turn.run(async move {
             let _permit = permit;
-            shared
-                .recogniser
-                .recognise(form, wav, UTTERANCE_RETRY_PAUSES, &shared.http)
-                .await
-                .inspect(|_| meter.count(length))
+            send(upload, &http).await.inspect(|_| meter.count(length))
         });
         timeout_at(deadline, text)
             .await
             .ok()
             .flatten()
-            .unwrap_or(Err(TranscriptionError::Timeout(limit)))
+            .unwrap_or(Err(TranscriptionError::Timeout(self.recogniser.timeout)))
     }
 
     /// A message may keep the server for minutes, so its response time cannot show whether the server keeps up.
@@ -275,15 +289,20 @@ impl PendingMessage {
         let _permit = busy_after(deadline, shared.requests.acquire(owner)).await?;
         // The messages before this one may have used up the day's minutes.
         meter.check().map_err(TranscriptionError::Denied)?;
+        let limit = shared.recogniser.timeout + length;
+        let mut retries = Retries::new(MESSAGE_RETRY_PAUSES, Instant::now() + limit);
         let text = async {
             let wav = read_wav.await.ok_or(TranscriptionError::NoRecording)?;
-            shared
-                .recogniser
-                .recognise(Form::new("", ""), wav, MESSAGE_RETRY_PAUSES, &shared.http)
-                .await
-                .inspect(|_| meter.count(length))
+            let upload = shared.recogniser.request(Form::new("", ""), &wav)?;
+            // The request has a copy, and a message takes megabytes.
+            drop(wav);
+            loop {
+                match send(upload.clone(), &shared.http).await {
+                    Err(error) => retries.wait(error).await?,
+                    text => return text.inspect(|_| meter.count(length)),
+                }
+            }
         };
-        let limit = shared.recogniser.timeout + length;
         timeout(limit, text)
             .await
             .unwrap_or(Err(TranscriptionError::Timeout(limit)))
