@@ -8,7 +8,7 @@ use tandem_api_base::{ApiError, Code};
 use crate::auth;
 use crate::endpoints::SERVICE;
 use crate::error::failure;
-use crate::path::project_of;
+use crate::path::{is_of_messages, project_of};
 
 /// The [`Dialect`] of the paths under [`PATH_PREFIX`](crate::PATH_PREFIX).
 #[derive(Clone)]
@@ -43,7 +43,11 @@ impl Dialect for Twilio {
             return error;
         }
         // Not 404 with 20404, which tells a bot that its call has ended.
-        let text = "this request is not served: docs/applications/twilio.md lists those for Calls, Recordings (as WAV), IncomingPhoneNumbers, Accounts and Usage";
+        let text = if is_of_messages(path) {
+            "Tandem carries calls, and no SMS or MMS: send messages through a second client that keeps Twilio's URL and credentials, as docs/recipes/from-twilio.md shows"
+        } else {
+            "this request is not served: docs/applications/twilio.md lists those for Calls, Recordings (as WAV), IncomingPhoneNumbers, Accounts and Usage"
+        };
         ApiError::new(Code::BadRoute, text)
     }
 

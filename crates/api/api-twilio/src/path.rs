@@ -14,6 +14,14 @@ pub fn recording_file(path: &str) -> Option<&str> {
     Some(name.strip_suffix(".wav").unwrap_or(name)).filter(|sid| !sid.contains('.'))
 }
 
+/// Whether a path belongs to Twilio's API for text messages.
+pub(crate) fn is_of_messages(path: &str) -> bool {
+    matches!(
+        below_account(path)[..],
+        ["Messages.json" | "Messages" | "SMS", ..]
+    )
+}
+
 /// The project that a path below an account names; empty for the account itself, and for a key of the default project.
 pub(crate) fn project_of(path: &str) -> String {
     if below_account(path).is_empty() {

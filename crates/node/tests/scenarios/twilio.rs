@@ -231,6 +231,22 @@ fn sip_address_is_called_only_at_an_outbound_trunk() {
 }
 
 #[test]
+fn text_messages_are_refused_with_their_remedy() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+
+    let (status, error) =
+        Client::of(node.http).send("POST", "Messages", &[("To", CALLEE), ("Body", "Hello")]);
+
+    assert_eq!((status, &error["code"]), (405, &json!(20_004)));
+    let message = error["message"].to_string();
+    assert!(
+        message.contains("SMS") && message.contains("second client"),
+        "{message}"
+    );
+}
+
+#[test]
 fn guessed_secrets_lead_to_a_lockout() {
     let data = tempfile::tempdir().expect("a folder");
     let node = Node::serve(&write_node_config(
