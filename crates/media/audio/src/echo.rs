@@ -5,14 +5,13 @@
 //! them a caller who talks over the echo.
 
 mod path;
-mod spectrum;
 
 use std::collections::VecDeque;
 
 use self::path::EchoPath;
-use self::spectrum::{Analyser, Magnitudes, SILENCE, Synthesiser};
 use crate::PcmFrame;
 use crate::conceal::dot;
+use crate::spectrum::{Analyser, Magnitudes, SILENCE, Synthesiser};
 
 /// The rate of all audio here, in hertz.
 pub(crate) const RATE: u32 = 8_000;

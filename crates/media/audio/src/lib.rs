@@ -22,6 +22,7 @@ mod prompt;
 mod resample;
 mod signal;
 mod sound;
+mod spectrum;
 mod speech;
 pub mod tone;
 mod utterance;

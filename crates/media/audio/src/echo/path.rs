@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-use super::spectrum::{BINS, Magnitudes};
 use crate::conceal::dot;
+use crate::spectrum::{BINS, Magnitudes};
 
 /// The share of a magnitude that still reverberates in the caller's room after 0, 1, 2… frames.
 const REVERBERATION: [f32; 7] = [1.0, 0.6, 0.36, 0.22, 0.13, 0.08, 0.05];

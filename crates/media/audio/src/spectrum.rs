@@ -16,8 +16,10 @@ const ZEROS: [Complex64; FFT_LEN] = [Complex64::new(0.0, 0.0); FFT_LEN];
 /// Magnitudes are never smaller, so that decaying sums of them reach neither zero nor the slow subnormal numbers.
 const MIN_MAGNITUDE: f32 = 1.0;
 
-pub(super) const BINS: usize = FFT_LEN / 2;
-pub(super) const SILENCE: Magnitudes = [MIN_MAGNITUDE; BINS];
+pub(crate) const BINS: usize = FFT_LEN / 2;
+/// The distance between two bins.
+pub(crate) const BIN_HZ: f32 = 8_000.0 / FFT_LEN as f32;
+pub(crate) const SILENCE: Magnitudes = [MIN_MAGNITUDE; BINS];
 
 // The library's planner would compile all of its algorithms into this crate. With `f32`, a development build would
 // link the unoptimised code that `nnnoiseless` has instantiated, which takes 0.7 ms for each frame.
@@ -30,23 +32,23 @@ static WINDOW: LazyLock<[f64; WINDOW_LEN]> =
     LazyLock::new(|| std::array::from_fn(|at| (PI * at as f64 / WINDOW_LEN as f64).sin()));
 
 /// From 0 to 4 kHz.
-pub(super) type Magnitudes = [f32; BINS];
+pub(crate) type Magnitudes = [f32; BINS];
 
-pub(super) struct Spectrum([Complex64; FFT_LEN]);
+pub(crate) struct Spectrum([Complex64; FFT_LEN]);
 
 /// The latest two frames of a stream.
-pub(super) struct Analyser([i16; WINDOW_LEN]);
+pub(crate) struct Analyser([i16; WINDOW_LEN]);
 
 /// The second half of the latest window, to which the next one is added (overlap-add).
-pub(super) struct Synthesiser([f64; FRAME_LEN]);
+pub(crate) struct Synthesiser([f64; FRAME_LEN]);
 
 impl Spectrum {
-    pub(super) fn magnitudes(&self) -> Magnitudes {
+    pub(crate) fn magnitudes(&self) -> Magnitudes {
         std::array::from_fn(|bin| (self.0[bin].norm_sqr() as f32).sqrt().max(MIN_MAGNITUDE))
     }
 
     /// Removes a frequency and its mirror image.
-    pub(super) fn remove(&mut self, bin: usize) {
+    pub(crate) fn remove(&mut self, bin: usize) {
         self.0[bin] = Complex64::default();
         self.0[(FFT_LEN - bin) % FFT_LEN] = Complex64::default();
     }
@@ -58,19 +60,19 @@ impl Spectrum {
 }
 
 impl Analyser {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self([0; WINDOW_LEN])
     }
 
     /// Missing samples are silence.
-    pub(super) fn push(&mut self, frame: &[i16]) {
+    pub(crate) fn push(&mut self, frame: &[i16]) {
         self.0.copy_within(FRAME_LEN.., 0);
         for (at, sample) in self.0[FRAME_LEN..].iter_mut().enumerate() {
             *sample = frame.get(at).copied().unwrap_or(0);
         }
     }
 
-    pub(super) fn spectrum(&self) -> Spectrum {
+    pub(crate) fn spectrum(&self) -> Spectrum {
         let mut spectrum = Spectrum(ZEROS);
         for ((value, sample), weight) in spectrum.0.iter_mut().zip(self.0).zip(WINDOW.iter()) {
             value.re = f64::from(sample) * weight;
@@ -81,12 +83,12 @@ impl Analyser {
 }
 
 impl Synthesiser {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self([0.0; FRAME_LEN])
     }
 
     /// The earlier of the two frames of a spectrum.
-    pub(super) fn frame(&mut self, mut spectrum: Spectrum) -> PcmFrame {
+    pub(crate) fn frame(&mut self, mut spectrum: Spectrum) -> PcmFrame {
         spectrum.transform(&INVERSE);
         let sample = |at: usize| spectrum.0[at].re * WINDOW[at] / FFT_LEN as f64;
         let frame: [i16; FRAME_LEN] = std::array::from_fn(|at| (self.0[at] + sample(at)) as i16);
