@@ -21,6 +21,7 @@ mod opus;
 mod prompt;
 mod resample;
 mod signal;
+mod silero;
 mod sound;
 mod spectrum;
 mod speech;
