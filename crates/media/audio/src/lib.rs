@@ -4,6 +4,7 @@
 //! `tandem-rtp-proto`. Read [`Decoder`] and [`Mix`] first.
 
 mod beep;
+mod classifier;
 mod codec;
 mod comfort;
 mod conceal;

@@ -120,6 +120,11 @@ impl SpeechDetector {
         FRAME * self.quiet_frames.into()
     }
 
+    /// The level of the quietest recent frame; 0 before the first one.
+    pub(crate) fn noise_level(&self) -> u8 {
+        self.window.with(self.last_window).quietest
+    }
+
     fn threshold(&self) -> u8 {
         let Levels { loudest, quietest } = self.window.with(self.last_window);
         quietest

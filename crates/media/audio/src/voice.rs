@@ -17,11 +17,12 @@ mod vowel;
 
 use std::time::Duration;
 
-use self::background::Background;
+pub(crate) use self::background::Background;
 use self::envelope::Envelope;
 use self::pitch::PitchMeter;
-use self::speaker::SpeakerLevel;
-use self::vowel::{LOUD, VERY_LOUD, Vowel};
+pub(crate) use self::speaker::SpeakerLevel;
+pub(crate) use self::vowel::LOUD;
+use self::vowel::{VERY_LOUD, Vowel};
 use crate::detect::is_key;
 use crate::speech::FRAME;
 
@@ -44,7 +45,7 @@ const FOREGROUND_MARGIN_DB: u8 = 14;
 /// The level falls at least this far at the end of a word. The gaps in murmur and music are shallower.
 const WORD_END_DB: u8 = 21;
 
-/// Detects the voice of the person at a phone, in frames of 20 ms.
+/// Detects the voice of the person at a phone, in frames of 20 ms. It is cheap enough for every call, but misses some short words.
 ///
 /// It learns the levels of the line and of the speaker, so keep one for the whole call.
 #[derive(Clone, Default, Debug)]
@@ -67,6 +68,8 @@ struct Voice {
     frames_since_vowel: u8,
     /// The frames of sound before it was detected.
     onset_frames: u8,
+    /// Of its latest vowel.
+    is_steady_and_deep: bool,
 }
 
 /// A sound with a doubtful vowel. It is a word if it ends soon, and otherwise the beginning of a noise.
@@ -120,6 +123,16 @@ impl VoiceDetector {
     pub fn onset_delay(&self) -> Duration {
         self.voice
             .map_or(Duration::ZERO, |voice| FRAME * voice.onset_frames.into())
+    }
+
+    /// Whether the latest frame stood out from the background.
+    pub(crate) fn hears_sound(&self) -> bool {
+        self.sound_frames > 0
+    }
+
+    /// Whether the present voice holds a pitch below 160 Hz.
+    pub(crate) fn is_steady_and_deep(&self) -> bool {
+        self.voice.is_some_and(|voice| voice.is_steady_and_deep)
     }
 
     /// Whether a sound at this level is too loud to belong to the background.
@@ -212,8 +225,10 @@ impl VoiceDetector {
             frames: 0,
             frames_since_vowel: 0,
             onset_frames: MAX_ONSET_FRAMES.min(frames - 1),
+            is_steady_and_deep: false,
         });
         voice.frames_since_vowel = 0;
+        voice.is_steady_and_deep = self.vowel.is_some_and(|vowel| vowel.is_steady_and_deep());
     }
 }
 

@@ -15,7 +15,7 @@ const BLOCKS_PER_OUTLIER: usize = 3;
 
 /// The level that the peaks of the noise usually reach. Rumble, murmur and music vary too much for their quietest frame to tell that.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Background {
+pub(crate) struct Background {
     /// The loudest level of each block, the latest first.
     peaks: [u8; BLOCKS],
     blocks: usize,
@@ -26,7 +26,7 @@ pub(super) struct Background {
 
 impl Background {
     /// Takes the level of a frame without a voice, in dB below full scale.
-    pub(super) fn push(&mut self, level_below: u8) {
+    pub(crate) fn push(&mut self, level_below: u8) {
         let peak = self
             .current_peak
             .map_or(level_below, |peak| peak.min(level_below));
@@ -63,17 +63,17 @@ impl Background {
     }
 
     /// Forgets the frames of the unfinished block.
-    pub(super) fn discard_block(&mut self) {
+    pub(crate) fn discard_block(&mut self) {
         self.current_peak = None;
         self.current_frames = 0;
     }
 
-    pub(super) fn is_known(&self) -> bool {
+    pub(crate) fn is_known(&self) -> bool {
         self.level.is_some()
     }
 
     /// Whether a level is at least `margin_db` louder than the background. Any level is, during the first 320 ms.
-    pub(super) fn is_exceeded(&self, level_below: u8, margin_db: u8) -> bool {
+    pub(crate) fn is_exceeded(&self, level_below: u8, margin_db: u8) -> bool {
         self.level
             .is_none_or(|level| level_below.saturating_add(margin_db) <= level)
     }

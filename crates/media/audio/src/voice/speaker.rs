@@ -11,7 +11,7 @@ const SPEAKER_FADE_FRAMES: u16 = 100;
 
 /// The level of the loudest recent vowel.
 #[derive(Clone, Copy, Default, Debug)]
-pub(super) struct SpeakerLevel {
+pub(crate) struct SpeakerLevel {
     level: Option<u8>,
     /// The frames since the speaker was heard.
     silent_frames: u16,
@@ -19,7 +19,7 @@ pub(super) struct SpeakerLevel {
 }
 
 impl SpeakerLevel {
-    pub(super) fn push(&mut self, level_below: u8) {
+    pub(crate) fn push(&mut self, level_below: u8) {
         self.silent_frames = 0;
         self.level = Some(
             self.level
@@ -27,12 +27,16 @@ impl SpeakerLevel {
         );
     }
 
-    pub(super) fn tick(&mut self) {
+    pub(crate) fn tick(&mut self) {
         self.silent_frames = self.silent_frames.saturating_add(1);
         self.frames = (self.frames + 1) % SPEAKER_FADE_FRAMES;
         if self.frames == 0 {
             self.level = self.level.map(|level| level.saturating_add(1));
         }
+    }
+
+    pub(crate) fn is_known(self) -> bool {
+        self.level.is_some()
     }
 
     /// Whether a vowel is about as loud as the speaker's latest ones.
@@ -44,7 +48,7 @@ impl SpeakerLevel {
     }
 
     /// Whether a vowel at this level may be the speaker's.
-    pub(super) fn is_near(self, level_below: u8) -> bool {
+    pub(crate) fn is_near(self, level_below: u8) -> bool {
         self.level
             .is_none_or(|level| level_below.saturating_sub(level) <= SPEAKER_RANGE_DB)
     }

@@ -6,7 +6,7 @@ use super::pitch::Pitch;
 /// A frame of -20 dBov may be a vowel, however loud the background is.
 pub(super) const VERY_LOUD: u8 = 20;
 /// The vowels of most callers reach -27 dBov, and their surroundings seldom do.
-pub(super) const LOUD: u8 = 27;
+pub(crate) const LOUD: u8 = 27;
 /// Below -31 dBov, there is more distant talk and music than callers.
 const SOFT: u8 = 31;
 /// Below -33 dBov, a steady pitch is taken for music.
@@ -21,6 +21,8 @@ const ROUGH_CORRELATION: f32 = 0.55;
 const CLEAR_CORRELATION: f32 = 0.8;
 /// The least change of the period for each frame of a glide, as a share of it. An instrument holds its note.
 const MIN_GLIDE: f32 = 0.007;
+/// The least correlation of a vowel that is held. A cough or a growl has less.
+const STEADY_CORRELATION: f32 = 0.9;
 /// The least mean correlation of a soft vowel in a monotone.
 const EXACT_CORRELATION: f32 = 0.96;
 /// The trough of a vowel that is rich in harmonics is at most this share of its correlation.
@@ -132,6 +134,10 @@ impl Vowel {
     /// Whether the pitch has lasted for more than a frame, which that of a consonant seldom does.
     pub(super) fn rings(&self) -> bool {
         self.frames > 1
+    }
+
+    pub(super) fn is_steady_and_deep(&self) -> bool {
+        self.pitch.is_deep() && self.pitch.correlation >= STEADY_CORRELATION
     }
 
     fn holds_level(&self) -> bool {
