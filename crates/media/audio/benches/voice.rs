@@ -78,7 +78,7 @@ fn show(frames: &[Frame], mut has_voice: impl FnMut(&Frame) -> bool) {
 fn show_answer(frames: &[Frame]) {
     let mut detector = MachineDetector::new(MachineDetection::default());
     for (index, frame) in frames.iter().enumerate() {
-        if let Some(result) = detector.detect(frame, RATE) {
+        if let Some(result) = detector.detect(frame[..].into()) {
             println!("{result:?}\n{index}");
             return;
         }

@@ -24,6 +24,8 @@ const MIN_TONE_SHARE: f32 = 0.85;
 const MIN_POWER: f32 = 10_000.0;
 /// Silence has at most this share of the power of the tone before it: -15 dB.
 const SILENCE_SHARE: f32 = 0.03;
+/// Noise counts as silence up to this share: -10 dB.
+const NOISE_SHARE: f32 = 0.1;
 /// Frames between a tone and the silence or the next note, in which it fades, or which it only partly fills.
 const MAX_FADING_FRAMES: u16 = 4;
 /// The fewest pure frames for each frame that interrupts them. Two close tones beat, and look pure only at each peak.
@@ -67,8 +69,11 @@ impl BeepDetector {
     /// Like [`Self::detect`], but returns the level of the beep, in dB below full scale.
     pub(crate) fn beep_level(&mut self, samples: &[i16], rate: u32) -> Option<u8> {
         let mean = mean_power(samples);
+        let pitch = pure_pitch(samples, mean, rate);
+        // A soft beep is followed by the hiss of the line, while a note that fades stays pure.
+        let silent_share = pitch.map_or(NOISE_SHARE, |_| SILENCE_SHARE);
         if let Some(tone) = &mut self.tone
-            && mean <= tone.power * SILENCE_SHARE
+            && mean <= tone.power * silent_share
         {
             tone.silent_frames += 1;
             let ended = self.tone.take_if(|tone| tone.has_ended());
@@ -76,7 +81,7 @@ impl BeepDetector {
                 .filter(Tone::is_beep)
                 .map(|tone| level_of_power(tone.power.into()));
         }
-        match pure_pitch(samples, mean, rate) {
+        match pitch {
             Some(hertz) => self.hear_tone(hertz, mean),
             None => self.hear_other_sound(),
         }

@@ -272,7 +272,7 @@ impl GreetingListener {
         if let Some(result) = self
             .machine
             .as_mut()
-            .and_then(|machine| machine.detect(&frame, rate))
+            .and_then(|machine| machine.detect(frame))
         {
             self.machine = None;
             greeting.answered_by = Some(result);

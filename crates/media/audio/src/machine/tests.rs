@@ -39,8 +39,8 @@ fn detect(mode: &str, parts: &[Vec<i16>]) -> (AnsweredBy, Duration) {
     let line = Vec::from_iter(silence(100).into_iter().chain(noisy));
     let mut detector = MachineDetector::new(MachineDetection::of_twilio_mode(mode).expect("known"));
     let result = line
-        .chunks(FRAME_LEN)
-        .find_map(|frame| detector.detect(frame, RATE));
+        .chunks_exact(FRAME_LEN)
+        .find_map(|frame| detector.detect(frame.into()));
     (result.expect("decided"), detector.elapsed - FRAME * 5)
 }
 
@@ -95,6 +95,90 @@ fn tones_of_faxes_and_carriers() {
         detect("DetectMessageEnd", &information).0,
         AnsweredBy::MachineEndOther
     );
+}
+
+/// About 12 s of a call progress tone. `cadence` has the milliseconds of its sound and its silence in turn.
+fn ringing(frequencies: &[f32], cadence: &[usize]) -> Vec<i16> {
+    let burst = |millis| {
+        let sines = Vec::from_iter(frequencies.iter().map(|hertz| tone(*hertz, millis)));
+        (0..sines[0].len()).map(move |at| sines.iter().map(|sine| sine[at] / 2).sum())
+    };
+    let period = Vec::from_iter(
+        cadence
+            .chunks(2)
+            .flat_map(|times| burst(times[0]).chain(silence(times[1]))),
+    );
+    period.repeat(12 * RATE as usize / period.len())
+}
+
+#[test]
+fn greeting_after_call_progress_tones_decides() {
+    let tones = [
+        ("North America", ringing(&[440.0, 480.0], &[2_000, 4_000])),
+        ("North America, busy", ringing(&[480.0, 620.0], &[500, 500])),
+        ("Britain", ringing(&[400.0, 450.0], &[400, 200, 400, 2_000])),
+        ("Europe", ringing(&[425.0], &[1_000, 4_000])),
+        (
+            "France, in mid-ring",
+            ringing(&[440.0], &[1_500, 3_500]).split_off(RATE as usize),
+        ),
+        (
+            "Japan",
+            ringing(&[384.0, 400.0, 400.0, 416.0], &[1_000, 2_000]),
+        ),
+    ];
+    let followers = [
+        (silence(0), AnsweredBy::Unknown),
+        (speech("Hello?"), AnsweredBy::Human),
+        (speech(GREETING), AnsweredBy::MachineStart),
+    ];
+    for (name, tone) in tones {
+        for (follower, expected) in &followers {
+            let (result, at) = detect("Enable", &[tone.clone(), silence(1_500), follower.clone()]);
+            assert_eq!(result, *expected, "{name}");
+            assert!(at > length(&tone), "{name}: {at:?}");
+        }
+    }
+}
+
+#[test]
+fn announcement_before_the_ringing_is_no_greeting() {
+    for announcement in [
+        "Please hold.",
+        "Please hold while we try to connect you to this person.",
+    ] {
+        let ringback = ringing(&[425.0], &[1_000, 4_000]);
+        let parts = [
+            speech(announcement),
+            silence(500),
+            ringback,
+            speech("Hello?"),
+        ];
+
+        let (result, at) = detect("DetectMessageEnd", &parts);
+
+        assert_eq!(result, AnsweredBy::Human, "{announcement}");
+        assert!(at > length(&parts.concat()), "{announcement}: {at:?}");
+    }
+}
+
+#[test]
+fn soft_mailbox_is_heard_until_its_beep() {
+    let mailbox = [speech(GREETING).repeat(2), silence(500), tone(1_000.0, 400)].concat();
+    let soft = Vec::from_iter(
+        mailbox
+            .iter()
+            .map(|sample| sample / 10)
+            .chain(silence(3_000)),
+    );
+    let settings = MachineDetection::of_twilio_mode("DetectMessageEnd").expect("known");
+    let mut detector = MachineDetector::new(settings);
+
+    let result = soft
+        .chunks_exact(FRAME_LEN)
+        .find_map(|frame| detector.detect(frame.into()));
+
+    assert_eq!(result, Some(AnsweredBy::MachineEndBeep));
 }
 
 #[test]

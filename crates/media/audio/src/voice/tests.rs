@@ -132,7 +132,7 @@ fn right_answers(voices: &[Vec<f32>], noise: &[f32], expected: AnsweredBy) -> us
             *sample += voice;
         }
         let mut detector = MachineDetector::new(MachineDetection::default());
-        frames(&line).find_map(|frame| detector.detect(&frame, RATE))
+        frames(&line).find_map(|frame| detector.detect(frame[..].into()))
     };
     (0..20)
         .filter(|call| answer(*call) == Some(expected))
@@ -260,4 +260,22 @@ fn monotone_vowel_is_a_voice() {
         let frames = voice_frames(&mut on_quiet_line(), &at_level(&vowel, dbov));
         assert!(frames >= least_frames, "{frames} at {dbov}");
     }
+}
+
+/// A deep vowel of 140 ms that fades from its first pulse on. The pulses come unevenly, and ring at 600 Hz.
+fn creaky_vowel() -> Vec<f32> {
+    let seconds = |at: usize| at as f32 / RATE as f32;
+    let ringing = |at| (TAU * 600.0 * seconds(at)).sin() * (-seconds(at) / 0.002).exp();
+    [110, 112, 116, 113, 111, 115]
+        .repeat(2)
+        .into_iter()
+        .flat_map(|tenths_of_ms| (0..tenths_of_ms * SECOND / 10_000).map(ringing))
+        .enumerate()
+        .map(|(at, sample)| sample * 16_000.0 * (-seconds(at) / 0.08).exp())
+        .collect()
+}
+
+#[test]
+fn creaky_vowel_is_no_knock() {
+    assert_ne!(voice_frames(&mut on_quiet_line(), &creaky_vowel()), 0);
 }
