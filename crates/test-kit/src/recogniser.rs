@@ -134,9 +134,18 @@ impl Transcription {
     }
 
     /// Sends any response.
-    pub fn respond(mut self, status: u16, body: &str) {
+    pub fn respond(self, status: u16, body: &str) {
+        self.send(status, "Content-Type: application/json", body);
+    }
+
+    /// Responds with 429, and asks for a pause.
+    pub fn refuse_for(self, pause: Duration) {
+        self.send(429, &format!("Retry-After: {}", pause.as_secs()), "");
+    }
+
+    fn send(mut self, status: u16, field: &str, body: &str) {
         let response = format!(
-            "HTTP/1.1 {status} Test\r\nContent-Type: application/json\r\nContent-Length: {}\r\nConnection: close\r\n\r\n{body}",
+            "HTTP/1.1 {status} Test\r\n{field}\r\nContent-Length: {}\r\nConnection: close\r\n\r\n{body}",
             body.len()
         );
         // The node may have abandoned the request.

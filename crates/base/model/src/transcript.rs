@@ -21,6 +21,17 @@ impl Transcript {
         }
     }
 
+    /// Adds the words that the caller has said after a pause. The whole is as doubtful as its most doubtful part.
+    pub fn append(&mut self, rest: &Self) {
+        self.text.push(' ');
+        self.text.push_str(&rest.text);
+        self.confidence = self
+            .confidence
+            .into_iter()
+            .chain(rest.confidence)
+            .reduce(f32::min);
+    }
+
     /// The words. Never write them to a record, a trace or a log.
     #[must_use]
     pub fn reveal(&self) -> &str {

@@ -19,13 +19,15 @@ pub struct ListenSpec {
     pub min_voice: Duration,
 }
 
-/// The progress of an utterance: `Began`, `Ended`, and then one of `Text`, `Empty` and `Failed`.
+/// The progress of an utterance: `Began`, perhaps `BargeIn`, `Ended`, and then one of `Text`, `Empty` and `Failed`.
 ///
 /// The next utterance may begin before that result. Results come in the order of their utterances.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ListenEvent {
-    /// The caller has begun to speak.
+    /// A sound may be a word.
     Began,
+    /// The sound is a voice. If a prompt is playing, it has lasted for [`ListenSpec::min_voice`].
+    BargeIn,
     /// The utterance is over, and is being recognised.
     Ended,
     /// It has these words.

@@ -97,6 +97,11 @@ impl EchoSuppressor {
         self.explained_frames == PROOF_FRAMES
     }
 
+    /// Whether this line has an echo, and that of the last prompt may still arrive.
+    pub(crate) fn expects_echo(&self) -> bool {
+        self.has_found_echo() && !self.history.is_empty()
+    }
+
     /// Takes a received frame, and returns the one before it without echo. `None` if no echo can arrive now.
     pub(crate) fn suppress(&mut self, frame: &[i16]) -> Option<PcmFrame> {
         self.received.push(frame);

@@ -1,4 +1,7 @@
 //! Cuts a caller's audio into utterances for a speech recogniser (endpointing), and notices a voice over a prompt (barge-in).
+//!
+//! These are two decisions. Every sound that may be a word becomes an utterance, since a lost answer is worse than a needless
+//! request. Only a clear voice that lasts long enough interrupts.
 
 mod line;
 #[cfg(test)]
@@ -9,21 +12,18 @@ use std::fmt;
 use std::time::Duration;
 
 use self::line::Line;
+use crate::classifier::{SoundClass, SpeechClassifier};
 use crate::speech::FRAME;
-use crate::{PcmFrame, VoiceDetector, echo};
+use crate::{PcmFrame, echo};
 
 /// The audio that is kept from before a voice, since its first consonants may be as soft as the noise.
 const PRE_ROLL: Duration = Duration::from_millis(360);
 /// The part of the final pause that is kept, since soft endings of words lie in it.
 const POST_ROLL: Duration = Duration::from_millis(300);
-/// The detected voice that begins an utterance while no prompt plays. The shortest word has that much.
-const MIN_VOICE: Duration = Duration::from_millis(60);
-/// At least this much of a word is taken to have passed when its voice is detected. The onset delay omits the "s" before the gap in "stop".
-const MIN_ONSET: Duration = Duration::from_millis(100);
+/// At least this much of a word is taken to have passed when its voice is detected, since its beginning may lie in the noise.
+const MIN_ONSET: Duration = Duration::from_millis(80);
 /// At most this much sound before a voice counts as speech, since a longer one may be a noise.
 const MAX_ONSET: Duration = Duration::from_millis(200);
-/// After this silence, a voice that has not become an utterance is forgotten.
-const FALSE_START_PAUSE: Duration = Duration::from_millis(300);
 
 /// The settings of an [`Endpointer`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,15 +32,17 @@ pub struct Endpointing {
     pub pause: Duration,
     /// An utterance ends at this length even without a pause. At most [`Self::MAX_LENGTH`], which is the default.
     pub max_length: Duration,
-    /// The length of speech that interrupts a prompt; 200 ms by default. Anything shorter is ignored, but only while a prompt plays.
+    /// The length of speech that interrupts a prompt; 200 ms by default. A shorter word is an utterance all the same.
     pub min_voice: Duration,
 }
 
-/// The progress of an utterance. Each `Began` is followed by one of the other two.
+/// The progress of an utterance. It is `Began`, perhaps `BargeIn`, and then `Ended` or `Cancelled`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum VoiceEvent {
-    /// The caller is speaking.
+    /// A sound may be a word.
     Began,
+    /// The sound is a voice, and has lasted long enough to stop a prompt.
+    BargeIn,
     /// The caller has paused, or has reached the greatest length.
     Ended(Utterance),
     /// The audio was discarded by [`Endpointer::cancel`].
@@ -52,6 +54,7 @@ pub enum VoiceEvent {
 pub struct Utterance {
     samples: Vec<i16>,
     rate: u32,
+    is_doubtful: bool,
 }
 
 /// Finds the utterances in frames of 20 ms. Noise, knocks, DTMF tones and the echo of prompts are none.
@@ -66,7 +69,7 @@ pub struct Endpointer {
     speech: Option<Speech>,
 }
 
-/// An utterance, or a voice that is still too short for one.
+/// The utterance in progress.
 #[derive(Default)]
 struct Speech {
     length: Duration,
@@ -74,7 +77,9 @@ struct Speech {
     voice: Duration,
     /// The time since the last of them.
     silence: Duration,
-    is_reported: bool,
+    /// The highest of its frames.
+    class: SoundClass,
+    has_barged_in: bool,
 }
 
 impl Endpointing {
@@ -103,6 +108,12 @@ impl Utterance {
     #[must_use]
     pub fn rate(&self) -> u32 {
         self.rate
+    }
+
+    /// Whether this may as well be a cough or a laugh, for which a recogniser invents words.
+    #[must_use]
+    pub fn is_doubtful(&self) -> bool {
+        self.is_doubtful
     }
 }
 
@@ -142,10 +153,7 @@ impl Endpointer {
     pub fn cancel(&mut self) -> Option<VoiceEvent> {
         self.samples = VecDeque::new();
         self.line.forget_received();
-        self.speech
-            .take()?
-            .is_reported
-            .then_some(VoiceEvent::Cancelled)
+        self.speech.take().map(|_| VoiceEvent::Cancelled)
     }
 
     /// Takes the frame of the prompt that the caller is sent now, if any. Call it every 20 ms.
@@ -154,43 +162,44 @@ impl Endpointer {
     }
 
     /// Takes the caller's next frame. While the caller sends no packets, that must be silence.
-    pub fn push(&mut self, frame: PcmFrame) -> Option<VoiceEvent> {
+    pub fn push(&mut self, frame: PcmFrame) -> impl Iterator<Item = VoiceEvent> + use<> {
         let heard = self.line.hear(frame);
         self.samples.extend(heard.frame.iter());
-        if self.speech.is_none() {
-            if !heard.has_voice || self.line.is_too_soft_to_interrupt() {
-                self.keep_last(PRE_ROLL + VoiceDetector::MAX_ONSET_DELAY);
-                return None;
-            }
-            self.keep_last(PRE_ROLL + self.line.onset_delay());
+        let beginning = self.begin(heard.class);
+        beginning.into_iter().chain(self.follow(heard.class))
+    }
+
+    fn begin(&mut self, class: SoundClass) -> Option<VoiceEvent> {
+        if self.speech.is_some() {
+            return None;
         }
-        let min_voice = self.min_voice();
-        let speech = self.speech.get_or_insert_default();
-        speech.push(heard.has_voice);
-        if speech.is_reported {
-            return self.take_finished().map(VoiceEvent::Ended);
+        if !self.line.may_be_word(class) {
+            self.keep_last(PRE_ROLL + SpeechClassifier::MAX_ONSET_DELAY);
+            return None;
         }
-        if heard.has_voice && speech.voice >= min_voice {
-            speech.is_reported = true;
-            return Some(VoiceEvent::Began);
+        self.keep_last(PRE_ROLL + self.line.onset_delay());
+        self.speech = Some(Speech {
+            voice: self.line.onset_delay().clamp(MIN_ONSET, MAX_ONSET),
+            ..Speech::default()
+        });
+        Some(VoiceEvent::Began)
+    }
+
+    fn follow(&mut self, class: SoundClass) -> Option<VoiceEvent> {
+        let speech = self.speech.as_mut()?;
+        speech.push(class);
+        let is_long_enough = speech.voice >= self.settings.min_voice || !self.line.is_prompting();
+        let is_voice = class >= SoundClass::Vowel && self.line.may_be_word(class);
+        if is_voice && is_long_enough && !speech.has_barged_in {
+            speech.has_barged_in = true;
+            return Some(VoiceEvent::BargeIn);
         }
-        self.speech
-            .take_if(|speech| speech.silence >= FALSE_START_PAUSE);
-        None
+        self.take_finished().map(VoiceEvent::Ended)
     }
 
     fn keep_last(&mut self, time: Duration) {
         let excess = self.samples.len().saturating_sub(self.samples_in(time));
         self.samples.drain(..excess);
-    }
-
-    fn min_voice(&self) -> Duration {
-        if self.line.is_prompting() {
-            let onset = self.line.onset_delay().clamp(MIN_ONSET, MAX_ONSET);
-            self.settings.min_voice.saturating_sub(onset).max(MIN_VOICE)
-        } else {
-            MIN_VOICE
-        }
     }
 
     fn take_finished(&mut self) -> Option<Utterance> {
@@ -206,6 +215,7 @@ impl Endpointer {
         Some(Utterance {
             samples,
             rate: self.rate,
+            is_doubtful: speech.class < SoundClass::Speech,
         })
     }
 
@@ -215,9 +225,10 @@ impl Endpointer {
 }
 
 impl Speech {
-    fn push(&mut self, has_voice: bool) {
+    fn push(&mut self, class: SoundClass) {
         self.length += FRAME;
-        if has_voice {
+        self.class = self.class.max(class);
+        if class >= SoundClass::Doubtful {
             self.voice += FRAME;
             self.silence = Duration::ZERO;
         } else {

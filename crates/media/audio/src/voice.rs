@@ -82,9 +82,6 @@ struct Candidate {
 }
 
 impl VoiceDetector {
-    /// The bound of [`Self::onset_delay`].
-    pub(crate) const MAX_ONSET_DELAY: Duration = FRAME.saturating_mul(MAX_ONSET_FRAMES as u32);
-
     /// Takes 20 ms of audio at a multiple of 8 kHz, with its [`level_below`](crate::level_below). No samples mean silence.
     ///
     /// Returns whether the frame belongs to a voice. The first frames of an utterance are missed: see [`Self::onset_delay`].

@@ -21,7 +21,7 @@ const MAX_SKIPPED_FRAMES: u8 = 2;
 
 /// Receives the utterances of a peer. Called on a media thread; it must not block.
 pub trait UtteranceSink: Send + Sync + 'static {
-    /// Takes the beginning or the end of an utterance.
+    /// Takes the next step of an utterance.
     fn voice_event(&self, event: VoiceEvent);
 }
 
@@ -125,8 +125,8 @@ impl Session {
         self.report(endpointer.push(frame));
     }
 
-    fn report(&self, event: Option<VoiceEvent>) {
-        if let Some(event) = event {
+    fn report(&self, events: impl IntoIterator<Item = VoiceEvent>) {
+        for event in events {
             self.sink.voice_event(event);
         }
     }

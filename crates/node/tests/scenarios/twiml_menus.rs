@@ -1,7 +1,7 @@
 //! Menus, conferences and voicemail by TwiML. The core of `tandem-twiml` tests their rules; these follow the audio.
 
 use std::net::{TcpListener, UdpSocket};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde_json::json;
 use tandem_rtp_proto::Codec;
@@ -223,7 +223,10 @@ fn spoken_answer_is_asked_again_after_a_crash_and_never_kept() {
     recogniser.hear(&mut anna).answer("please");
     first.answer("Rhubarb");
 
-    assert_eq!(application.expect("/rhubarb")["SpeechResult"], "Rhubarb");
+    assert_eq!(
+        application.expect("/rhubarb")["SpeechResult"],
+        "Rhubarb please"
+    );
     let record = crate::waiting::expect_application_failure(node.http, "twiml-invalid");
     let (_, trace) = node.post(
         "/twirp/tandem.admin.v1.Admin/TraceCall",
@@ -234,6 +237,28 @@ fn spoken_answer_is_asked_again_after_a_crash_and_never_kept() {
         kept.contains("transcription") && !kept.contains("hubarb"),
         "{kept}"
     );
+}
+
+#[test]
+fn busy_recogniser_is_asked_again_and_a_hum_is_no_answer() {
+    let data = tempfile::tempdir().expect("a folder");
+    let recogniser = Recogniser::start();
+    let question = "<Gather input='speech' speechTimeout='auto' timeout='60' action='/said'/>";
+    let application = Application::start(&[("/voice", question), ("/said", "")]);
+    let node = Node::start(data.path(), &["--transcription-url", recogniser.url()]);
+    add_number(&node, "100", &application.url("/voice"));
+    let mut anna = call(&node, "100", ANNA_TONE);
+    application.expect("/voice");
+
+    let first = recogniser.hear(&mut anna);
+    let refused_at = Instant::now();
+    first.refuse_for(Duration::from_secs(1));
+    recogniser.request().respond(503, "");
+    assert!(refused_at.elapsed() >= Duration::from_secs(1));
+    recogniser.request().answer("Thank you.");
+    recogniser.hear(&mut anna).answer("Sales");
+
+    assert_eq!(application.expect("/said")["SpeechResult"], "Sales");
 }
 
 #[test]

@@ -34,6 +34,7 @@ pub(super) fn run(octets: &[u8]) {
 fn handle_event(script: &mut Script, line: &str, now: Instant) {
     match line.chars().next() {
         Some('b') => script.handle_listening(ListenEvent::Began, now),
+        Some('v') => script.handle_listening(ListenEvent::BargeIn, now),
         Some('e') => script.handle_listening(ListenEvent::Ended, now),
         Some('c') => script.handle_listening(ListenEvent::Empty, now),
         Some('t') => script.handle_listening(ListenEvent::Text(Transcript::new(line, None)), now),

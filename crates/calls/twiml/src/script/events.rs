@@ -175,16 +175,18 @@ impl Script {
     pub fn handle_listening(&mut self, event: ListenEvent, now: Instant) {
         match event {
             ListenEvent::Text(_) => {
+                self.words_at = Some(now);
                 self.fetches = 0;
                 self.failure = None;
             }
             ListenEvent::Failed(reason) | ListenEvent::Unavailable(reason) => {
                 self.actions.push_back(Action::Notice(reason))
             }
-            ListenEvent::Began | ListenEvent::Ended | ListenEvent::Empty => {}
+            ListenEvent::Began | ListenEvent::BargeIn | ListenEvent::Ended | ListenEvent::Empty => {
+            }
         }
         if let Step::Conversing(conversing) = &mut self.step {
-            conversing.handle_listening(event, &mut self.actions);
+            conversing.handle_listening(event, now, &mut self.actions);
             // A voice must interrupt, also if its end is reported before the next poll.
             self.advance(now);
         } else if let Step::Gathering(gathering) = &mut self.step {

@@ -1,7 +1,7 @@
 //! A running `<Gather>`.
 //!
 //! With both keys and speech, the first input decides. A sound only proves to be speech when it has been recognised, so until
-//! then the prompts, the timeout and the keys wait.
+//! then the timeout and the keys wait. The prompts wait only for a voice.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use tandem_model::{ReasonCode, Transcript};
 
 use super::playback::Playback;
+use super::turn::Turn;
 use super::{Action, Trigger};
 use crate::{Gather, ListenEvent};
 
@@ -17,6 +18,8 @@ use crate::{Gather, ListenEvent};
 const MAX_EMPTY_RESULTS: u8 = 3;
 /// The least time that a caller has left after an utterance without words, unless the verb's timeout is shorter.
 const TIME_AFTER_EMPTY: Duration = Duration::from_secs(2);
+/// Speech that begins this soon after the last answer belongs to it, because nobody has heard the next question yet.
+const MIN_REACTION_TIME: Duration = Duration::from_millis(500);
 
 pub(super) struct Gathering {
     pub(super) verb: Box<Gather>,
@@ -25,6 +28,9 @@ pub(super) struct Gathering {
     keys: String,
     key_input: KeyInput,
     speech: Speech,
+    turn: Turn,
+    /// An utterance that begins before this time is the rest of the previous answer.
+    previous_turn_until: Option<Instant>,
     empty_results: u8,
     /// `None` while cues are played.
     deadline: Option<Instant>,
@@ -39,19 +45,29 @@ enum KeyInput {
 
 enum Speech {
     NotBegun,
-    Listening {
-        /// The utterances that have begun, and have no result yet.
-        pending: usize,
-    },
+    /// With the utterances that have begun and have no result yet, oldest first. The gateway bounds their number.
+    Listening(VecDeque<Utterance>),
     Recognised(Transcript),
     Failed(ReasonCode),
     Stopped,
 }
 
+#[derive(Clone, Copy)]
+struct Utterance {
+    since: Instant,
+    barges_in: bool,
+}
+
 impl Gathering {
-    pub(super) fn new(verb: Box<Gather>) -> Self {
+    /// `words_at` is the time of the caller's last answer.
+    pub(super) fn new(verb: Box<Gather>, words_at: Option<Instant>) -> Self {
         Self {
             playback: Playback::new(verb.cues.clone()),
+            turn: Turn::default(),
+            // A verb without a question only listens on.
+            previous_turn_until: words_at
+                .filter(|_| !verb.cues.is_empty())
+                .map(|at| at + MIN_REACTION_TIME),
             verb,
             keys: String::new(),
             key_input: KeyInput::None,
@@ -70,7 +86,7 @@ impl Gathering {
             && (input.barges_in || self.deadline.is_some())
         {
             actions.push_back(Action::Listen(Box::new(input.listen.clone())));
-            self.speech = Speech::Listening { pending: 0 };
+            self.speech = Speech::Listening(VecDeque::new());
         }
         self.is_over(now)
     }
@@ -112,31 +128,44 @@ impl Gathering {
         now: Instant,
         actions: &mut VecDeque<Action>,
     ) -> bool {
-        let Speech::Listening { pending } = &mut self.speech else {
+        let Speech::Listening(pending) = &mut self.speech else {
             return false;
         };
         match event {
-            ListenEvent::Began => *pending += 1,
+            ListenEvent::Began => pending.push_back(Utterance {
+                since: now,
+                barges_in: false,
+            }),
+            ListenEvent::BargeIn => {
+                if let Some(utterance) = pending.back_mut() {
+                    utterance.barges_in = true;
+                }
+            }
             ListenEvent::Ended => {}
             ListenEvent::Empty => {
-                *pending = pending.saturating_sub(1);
+                pending.pop_front();
                 self.handle_empty(now, actions);
             }
             ListenEvent::Text(transcript) => {
-                self.stop_listening(actions);
-                self.speech = Speech::Recognised(transcript);
-                return true;
+                let since = pending.pop_front().map_or(now, |utterance| utterance.since);
+                self.handle_words(transcript, since, now, actions);
             }
             ListenEvent::Failed(reason) => {
-                self.stop_listening(actions);
-                self.speech = Speech::Failed(reason);
-                // The caller has answered, and waits for a reply.
-                if self.needs_speech() {
-                    return true;
+                let is_voice = pending
+                    .pop_front()
+                    .is_some_and(|utterance| utterance.barges_in);
+                // Half of a number is worse than none, but a noise after an answer must not lose it.
+                if is_voice || !self.turn.has_words() {
+                    return self.fail(reason, now, actions);
                 }
-                self.extend_deadline(now);
+                self.turn.add_empty_result();
             }
             ListenEvent::Unavailable(reason) => self.speech = Speech::Failed(reason),
+        }
+        if let Some(transcript) = self.take_finished_turn(now) {
+            self.stop_listening(actions);
+            self.speech = Speech::Recognised(transcript);
+            return true;
         }
         if self.is_prompt_suspended() {
             self.playback.suspend(actions);
@@ -146,7 +175,7 @@ impl Gathering {
 
     pub(super) fn stop_listening(&mut self, actions: &mut VecDeque<Action>) {
         match self.speech {
-            Speech::Listening { .. } => actions.push_back(Action::StopListening),
+            Speech::Listening(_) => actions.push_back(Action::StopListening),
             Speech::NotBegun => {}
             Speech::Recognised(_) | Speech::Failed(_) | Speech::Stopped => return,
         }
@@ -191,7 +220,44 @@ impl Gathering {
         of_input.or(of_cue)
     }
 
+    fn handle_words(
+        &mut self,
+        transcript: Transcript,
+        since: Instant,
+        now: Instant,
+        actions: &mut VecDeque<Action>,
+    ) {
+        if self.previous_turn_until.is_none_or(|until| since >= until) {
+            return self.turn.add_words(transcript, since);
+        }
+        actions.push_back(Action::Notice(ReasonCode::AnswerCutOff));
+        self.handle_empty(now, actions);
+        // The question begins again, and the caller may go on after a further pause.
+        self.previous_turn_until =
+            (self.empty_results < MAX_EMPTY_RESULTS).then(|| now + MIN_REACTION_TIME);
+    }
+
+    /// Returns whether the input is over.
+    fn fail(&mut self, reason: ReasonCode, now: Instant, actions: &mut VecDeque<Action>) -> bool {
+        self.stop_listening(actions);
+        self.speech = Speech::Failed(reason);
+        self.extend_deadline(now);
+        // The caller has answered, and waits for a reply.
+        self.needs_speech() || self.is_over(now)
+    }
+
+    fn take_finished_turn(&mut self, now: Instant) -> Option<Transcript> {
+        let max_length = self.verb.speech.as_ref()?.listen.max_length;
+        if self.awaits_result() && !self.turn.is_full(max_length, now) {
+            return None;
+        }
+        self.turn.take()
+    }
+
     fn handle_empty(&mut self, now: Instant, actions: &mut VecDeque<Action>) {
+        if self.turn.has_words() {
+            return self.turn.add_empty_result();
+        }
         self.empty_results = self.empty_results.saturating_add(1);
         if self.empty_results <= MAX_EMPTY_RESULTS {
             self.extend_deadline(now);
@@ -215,11 +281,15 @@ impl Gathering {
     }
 
     fn awaits_result(&self) -> bool {
-        matches!(self.speech, Speech::Listening { pending: 1.. })
+        matches!(&self.speech, Speech::Listening(pending) if !pending.is_empty())
     }
 
     fn is_prompt_suspended(&self) -> bool {
-        self.awaits_result() && self.empty_results < MAX_EMPTY_RESULTS
+        let Speech::Listening(pending) = &self.speech else {
+            return false;
+        };
+        let has_voice = pending.iter().any(|utterance| utterance.barges_in);
+        self.turn.has_words() || (has_voice && self.empty_results < MAX_EMPTY_RESULTS)
     }
 
     fn is_late(&self, now: Instant) -> bool {

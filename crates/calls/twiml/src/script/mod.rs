@@ -20,6 +20,7 @@ mod streams;
 #[cfg(test)]
 mod tests;
 mod timing;
+mod turn;
 mod voicemail;
 
 use std::collections::VecDeque;
@@ -70,6 +71,8 @@ pub struct Script {
     actions: VecDeque<Action>,
     /// How many documents were fetched since the last progress.
     fetches: u8,
+    /// When the recogniser last returned words.
+    words_at: Option<Instant>,
     answer: Answer,
     /// Whether the peer or an API client has put the call on hold.
     is_held: bool,
@@ -289,7 +292,9 @@ impl Script {
                 self.fetches = 0;
                 self.actions.push_back(Action::SendKeys(keys));
             }
-            Verb::Gather(gather) => self.step = Step::Gathering(Gathering::new(gather)),
+            Verb::Gather(gather) => {
+                self.step = Step::Gathering(Gathering::new(gather, self.words_at))
+            }
             Verb::Record(record) => {
                 self.failure = None;
                 self.step = Step::Recording(Voicemail::new(record));

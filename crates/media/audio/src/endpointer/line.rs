@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use crate::classifier::{SoundClass, SpeechClassifier};
 use crate::echo::{self, EchoSuppressor};
-use crate::{DtmfDetector, PcmFrame, RateConverter, VoiceDetector, level_below};
+use crate::{DtmfDetector, PcmFrame, RateConverter, level_below};
 
 /// A shorter time without a prompt is the gap between two clauses: 100 ms.
 const PROMPT_GAP_FRAMES: usize = 5;
-/// A voice must reach -30 dBov to interrupt a prompt. Music and talk around the caller seldom do.
+/// A voice must reach -30 dBov to be heard over a prompt. Music and talk around the caller seldom do.
 const BARGE_IN_LEVEL: u8 = 30;
 /// A word may be detected this long after its loudest frame: 300 ms.
 const LOUD_FRAMES: u8 = 15;
@@ -23,9 +24,9 @@ pub(super) struct Line {
     suppressor: EchoSuppressor,
     /// The latest frame, which waits for the suppressor's output.
     delayed: PcmFrame,
-    /// Hears the audio as it arrives. It knows the true noise, into which the suppressor cuts holes.
-    before_suppressor: VoiceDetector,
-    after_suppressor: VoiceDetector,
+    /// The same at 8 kHz.
+    delayed_narrowband: PcmFrame,
+    classifier: SpeechClassifier,
     /// The frames since one reached [`BARGE_IN_LEVEL`].
     soft_frames: u8,
 }
@@ -33,7 +34,7 @@ pub(super) struct Line {
 /// A frame for the recogniser.
 pub(super) struct Heard {
     pub(super) frame: PcmFrame,
-    pub(super) has_voice: bool,
+    pub(super) class: SoundClass,
 }
 
 impl Line {
@@ -46,8 +47,8 @@ impl Line {
             keys: DtmfDetector::default(),
             suppressor: EchoSuppressor::new(),
             delayed: PcmFrame::silence(rate),
-            before_suppressor: VoiceDetector::default(),
-            after_suppressor: VoiceDetector::default(),
+            delayed_narrowband: PcmFrame::silence(echo::RATE),
+            classifier: SpeechClassifier::default(),
             soft_frames: u8::MAX,
         }
     }
@@ -63,12 +64,17 @@ impl Line {
         self.suppressor.idle_frames() < PROMPT_GAP_FRAMES
     }
 
-    pub(super) fn is_too_soft_to_interrupt(&self) -> bool {
-        self.is_prompting() && self.soft_frames > LOUD_FRAMES
+    /// Whether a sound of this class is worth recognising. A rest of the prompt's echo is speech too, but soft or distorted.
+    pub(super) fn may_be_word(&self, class: SoundClass) -> bool {
+        if self.is_prompting() || self.suppressor.expects_echo() {
+            class >= SoundClass::Vowel && self.soft_frames <= LOUD_FRAMES
+        } else {
+            class >= SoundClass::Doubtful
+        }
     }
 
     pub(super) fn onset_delay(&self) -> Duration {
-        self.after_suppressor.onset_delay()
+        self.classifier.onset_delay()
     }
 
     pub(super) fn forget_prompts(&mut self) {
@@ -77,8 +83,8 @@ impl Line {
 
     pub(super) fn forget_received(&mut self) {
         self.delayed.fill(0);
-        self.before_suppressor.end_voice();
-        self.after_suppressor.end_voice();
+        self.delayed_narrowband.fill(0);
+        self.classifier.end_sound();
     }
 
     /// Takes a frame of the caller, and judges the one before it.
@@ -88,17 +94,21 @@ impl Line {
         // A key is no speech, even right after a word, and may be part of a PIN.
         self.keys.detect(&narrowband, echo::RATE);
         if self.keys.is_key_held() {
-            for audio in [&mut frame, &mut narrowband, &mut self.delayed] {
+            for audio in [
+                &mut frame,
+                &mut narrowband,
+                &mut self.delayed,
+                &mut self.delayed_narrowband,
+            ] {
                 audio.fill(0);
             }
         }
         let original = std::mem::replace(&mut self.delayed, frame);
         let suppressed = self.suppressor.suppress(&narrowband);
-        let has_any_voice = self
-            .before_suppressor
-            .hears_voice(&original, level_below(&original));
-        let rest = suppressed.as_ref().unwrap_or(&original);
-        let has_own_voice = self.after_suppressor.hears_voice(rest, level_below(rest));
+        let unsuppressed = std::mem::replace(&mut self.delayed_narrowband, narrowband);
+        let class = self
+            .classifier
+            .classify(suppressed.as_ref().unwrap_or(&unsuppressed));
         // Suppression also takes a little of the caller's voice, so a line without echo is recognised as it is.
         let mut frame = suppressed
             .filter(|_| self.suppressor.has_found_echo())
@@ -109,9 +119,6 @@ impl Line {
             self.soft_frames.saturating_add(1)
         };
         self.output_converter.convert(&mut frame, self.rate);
-        Heard {
-            frame,
-            has_voice: has_any_voice && has_own_voice,
-        }
+        Heard { frame, class }
     }
 }

@@ -62,6 +62,23 @@ impl Call {
     fn events(&self) -> Vec<(usize, VoiceEvent)> {
         self.events_from(0)
     }
+
+    fn utterances(&self) -> Vec<(usize, Utterance)> {
+        self.events()
+            .into_iter()
+            .filter_map(|(at, event)| match event {
+                VoiceEvent::Ended(utterance) => Some((at, utterance)),
+                VoiceEvent::Began | VoiceEvent::BargeIn | VoiceEvent::Cancelled => None,
+            })
+            .collect()
+    }
+
+    /// The time of the first barge-in.
+    fn barge_in(&self) -> Option<usize> {
+        self.events()
+            .into_iter()
+            .find_map(|(at, event)| (event == VoiceEvent::BargeIn).then_some(at))
+    }
 }
 
 fn vowel(millis: usize) -> Vec<i16> {
@@ -105,6 +122,7 @@ fn short_words_are_whole_utterances() {
 
         let [
             (_, VoiceEvent::Began),
+            (_, VoiceEvent::BargeIn),
             (ended, VoiceEvent::Ended(utterance)),
         ] = &events[..]
         else {
@@ -121,6 +139,7 @@ fn short_words_are_whole_utterances() {
             utterance.samples().len() <= word.len() + 750 * PER_MS,
             "{text}"
         );
+        assert!(!utterance.is_doubtful(), "{text}");
         assert!(
             *ended <= 2_000 + word.len() / PER_MS + 660,
             "{text}: {ended}"
@@ -133,20 +152,17 @@ fn pause_separates_utterances() {
     let mut call = Call::quiet()
         .with(500, &vowel(300))
         .with(1_800, &vowel(300));
-    assert_eq!(call.events().len(), 4);
+    assert_eq!(call.utterances().len(), 2);
     call.settings.pause = Duration::from_secs(2);
-    assert_eq!(call.events().len(), 2);
+    assert_eq!(call.utterances().len(), 1);
 }
 
 #[test]
 fn endless_speech_is_cut() {
     let mut call = Call::quiet().with(500, &vowel(6_500));
     call.settings.max_length = Duration::from_secs(1);
-    let events = call.events();
-    assert!(
-        matches!(events[1], (1_500..1_700, VoiceEvent::Ended(_))),
-        "{events:?}"
-    );
+    let (ended, _) = call.utterances()[0];
+    assert!((1_500..1_700).contains(&ended), "{ended}");
 }
 
 #[test]
@@ -187,7 +203,7 @@ fn echo_of_a_prompt_before_the_listening_is_no_speech() {
     let end_ms = call.prompt.len() / PER_MS;
     assert_eq!(call.events_from(end_ms), []);
     call.prompt = &[];
-    assert_eq!(call.events_from(end_ms).len(), 2);
+    assert_eq!(call.events_from(end_ms).len(), 3);
 }
 
 #[test]
@@ -215,7 +231,7 @@ fn voice_interrupts_over_echo() {
                 .with(1_500, &vowel(800))
                 .events();
             assert!(
-                matches!(events[..], [(1_500..=1_900, VoiceEvent::Began), _]),
+                matches!(events[..], [_, (1_500..=1_900, VoiceEvent::BargeIn), _]),
                 "{delay_ms} ms, 1/{divisor}: {events:?}"
             );
         }
@@ -241,35 +257,40 @@ fn distant_voice_does_not_interrupt() {
 
 #[test]
 fn min_voice_applies_only_during_a_prompt() {
-    let is_heard = |mut call: Call, min_voice, millis| {
+    let interrupts = |mut call: Call, min_voice, millis| {
         call.settings.min_voice = Duration::from_millis(min_voice);
-        !call.with(1_000, &vowel(millis)).events().is_empty()
+        call.with(1_000, &vowel(millis)).barge_in().is_some()
     };
     for (min_voice, too_short, enough) in [(200, 120, 240), (500, 400, 560), (800, 700, 860)] {
-        assert!(is_heard(Call::prompted(), min_voice, enough), "{min_voice}");
         assert!(
-            !is_heard(Call::prompted(), min_voice, too_short),
+            interrupts(Call::prompted(), min_voice, enough),
             "{min_voice}"
         );
-        assert!(is_heard(Call::quiet(), min_voice, too_short), "{min_voice}");
+        assert!(
+            !interrupts(Call::prompted(), min_voice, too_short),
+            "{min_voice}"
+        );
+        assert!(
+            interrupts(Call::quiet(), min_voice, too_short),
+            "{min_voice}"
+        );
     }
 }
 
-/// A deep vowel of 140 ms that fades from its first pulse on. The pulses come unevenly, and ring at 600 Hz.
-fn creaky_vowel() -> Vec<i16> {
-    let ringing = |at: usize| {
-        let time = at as f32 / RATE as f32;
-        (TAU * 600.0 * time).sin() * (-time / 0.002).exp()
-    };
-    [110, 112, 116, 113, 111, 115]
-        .repeat(2)
-        .into_iter()
-        .flat_map(|tenths_of_ms| (0..tenths_of_ms * PER_MS / 10).map(ringing))
-        .enumerate()
-        .map(|(at, sample)| {
-            (sample * 16_000.0 * (-(at as f32) / (80 * PER_MS) as f32).exp()) as i16
-        })
-        .collect()
+#[test]
+fn word_that_is_too_short_to_interrupt_is_heard() {
+    let mut call = Call::prompted().with(1_000, Sound::from_text("no").samples());
+    call.settings.min_voice = Duration::from_millis(800);
+
+    assert_eq!(call.barge_in(), None);
+    assert_eq!(call.utterances().len(), 1);
+}
+
+#[test]
+fn hum_is_heard_but_doubtful() {
+    let utterances = Call::quiet().with(500, &vowel(500)).utterances();
+
+    assert!(matches!(&utterances[..], [(_, hum)] if hum.is_doubtful()));
 }
 
 /// A soft "s".
@@ -283,17 +304,25 @@ fn hiss(millis: usize) -> Vec<i16> {
 /// Asserts that `speech` interrupts a prompt within 400 ms, wherever it begins in a frame. Jitter buffers may add 100 ms.
 fn assert_interrupts_in_time(speech: &[i16]) {
     for at_ms in (1_500..1_520).step_by(4) {
-        let events = Call::prompted().with(at_ms, speech).events();
+        let stopped = Call::prompted().with(at_ms, speech).barge_in();
         assert!(
-            matches!(events[..], [(began, VoiceEvent::Began), ..] if began <= at_ms + 400),
-            "from {at_ms} ms: {events:?}"
+            stopped.is_some_and(|stopped| stopped <= at_ms + 400),
+            "from {at_ms} ms: {stopped:?}"
         );
     }
 }
 
 #[test]
-fn word_with_a_creaky_vowel_interrupts() {
-    assert_interrupts_in_time(&[creaky_vowel(), hiss(100)].concat());
+fn short_words_interrupt() {
+    for text in ["no", "yes", "wait", "stop"] {
+        let sound = Sound::from_text(text);
+        let word = sound
+            .samples()
+            .iter()
+            .copied()
+            .skip_while(|sample| sample.unsigned_abs() < 200);
+        assert_interrupts_in_time(&Vec::from_iter(word));
+    }
 }
 
 #[test]

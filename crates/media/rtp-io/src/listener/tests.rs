@@ -89,7 +89,11 @@ fn words() -> &'static [i16] {
 
 fn only_utterance(events: &mpsc::Receiver<VoiceEvent>) -> tandem_audio::Utterance {
     match &Vec::from_iter(events.try_iter())[..] {
-        [VoiceEvent::Began, VoiceEvent::Ended(utterance)] => utterance.clone(),
+        [
+            VoiceEvent::Began,
+            VoiceEvent::BargeIn,
+            VoiceEvent::Ended(utterance),
+        ] => utterance.clone(),
         other => panic!("{other:?}"),
     }
 }
@@ -128,7 +132,11 @@ fn cancelled_utterance_leaves_nothing() {
     peer.wait(50);
     assert_eq!(
         Vec::from_iter(events.try_iter()),
-        [VoiceEvent::Began, VoiceEvent::Cancelled]
+        [
+            VoiceEvent::Began,
+            VoiceEvent::BargeIn,
+            VoiceEvent::Cancelled
+        ]
     );
 }
 

@@ -9,7 +9,7 @@ use tandem_audio::{Endpointing, Utterance, VoiceEvent};
 use tandem_model::{ApplicationStep, PoolOwner, ReasonCode, Residency, StepKind};
 use tandem_rtp_io::{Media, UtteranceSink};
 use tandem_sip_io::CommandSender;
-use tandem_transcriber::{Transcriber, TranscriptionMeter, TranscriptionRequest};
+use tandem_transcriber::{Transcriber, TranscriptionMeter, TranscriptionRequest, is_hallucination};
 use tandem_twiml::{ListenEvent, ListenSpec};
 
 use crate::call::media::CallMedia;
@@ -137,6 +137,7 @@ impl Listening {
         };
         match event {
             VoiceEvent::Began => self.events.begin_utterance(),
+            VoiceEvent::BargeIn => self.events.due.push_back(ListenEvent::BargeIn),
             VoiceEvent::Cancelled => self.events.cancel_utterance(),
             VoiceEvent::Ended(utterance) => {
                 let outcome = self.request(recognition, utterance, residency.clone(), node);
@@ -210,6 +211,13 @@ impl Recognition {
             .begin_step(ApplicationStep::new(StepKind::Transcription));
         let result = transcriber.transcribe(request).await;
         step.finish(|step| match result {
+            Ok(Some(transcript)) if utterance.is_doubtful() && is_hallucination(&transcript) => {
+                step.detail = format!(
+                    "found only a stock phrase in {millis} ms of audio without a clear voice"
+                )
+                .into();
+                ListenEvent::Empty
+            }
             Ok(Some(transcript)) => {
                 self.timeline.hide(&transcript);
                 step.detail = format!("found words in {millis} ms of audio").into();

@@ -14,6 +14,7 @@ use tandem_model::{ReasonCode, Transcript};
 use self::queue::{Content, Item};
 use self::speaker::Speaker;
 use super::timing::LAST_WORD_DELAY;
+use super::turn::Turn;
 use super::{Action, ConversationEvent};
 use crate::conversation::{InputKinds, SessionEnd};
 use crate::{
@@ -23,6 +24,8 @@ use crate::{
 
 /// The failures of the recogniser in a row that end a conversation. The caller would otherwise talk to a deaf application for ever.
 const MAX_RECOGNITION_FAILURES: u8 = 3;
+/// After this many interruptions without words, only words stop the reply. A cough, a baby or music would keep it from ever ending.
+const MAX_FALSE_INTERRUPTIONS: u8 = 3;
 /// The names of the speaker events.
 const AGENT_SPEAKING: &str = "agentSpeaking";
 const CLIENT_SPEAKING: &str = "clientSpeaking";
@@ -58,11 +61,18 @@ struct Caller {
     speaking: Option<Utterance>,
     /// The utterances that the recogniser has, oldest first. The gateway bounds their number.
     pending: VecDeque<Utterance>,
+    turn: Turn,
+    /// That of the latest words of the turn.
+    language: Box<str>,
     failures: u8,
+    /// The interruptions of the present reply that had no words.
+    false_interruptions: u8,
 }
 
 struct Utterance {
+    since: Instant,
     language: Box<str>,
+    barges_in: bool,
     /// Whether a reply has gone on from its beginning to its end.
     is_during_reply: bool,
 }
@@ -135,18 +145,7 @@ impl Conversing {
     ) -> bool {
         self.speaker.handle_timeout(now);
         self.set_listening(has_audio && matches!(self.phase, Phase::Open), actions);
-        if self.caller.as_ref().is_none_or(Caller::is_idle) {
-            self.speaker.dismiss_interruption();
-        }
-        // This also holds back a reply that arrives while the caller is speaking.
-        if self.is_caller_speaking()
-            && self
-                .speaker
-                .interrupted_by()
-                .is_some_and(InputKinds::has_speech)
-        {
-            self.speaker.interrupt(now, actions);
-        }
+        self.yield_to_caller(now, actions);
         if has_audio {
             self.speaker.play(&self.settings, now, actions);
         } else {
@@ -329,12 +328,19 @@ impl Conversing {
         }
     }
 
-    pub(super) fn handle_listening(&mut self, event: ListenEvent, actions: &mut VecDeque<Action>) {
+    pub(super) fn handle_listening(
+        &mut self,
+        event: ListenEvent,
+        now: Instant,
+        actions: &mut VecDeque<Action>,
+    ) {
         let Some(caller) = &mut self.caller else {
             return;
         };
         let present = Utterance {
+            since: now,
             language: self.settings.transcription_language.clone(),
+            barges_in: false,
             is_during_reply: self.speaker.interrupted_by().is_some(),
         };
         match event {
@@ -342,6 +348,7 @@ impl Conversing {
                 caller.speaking = Some(present);
                 self.report_speaker(CLIENT_SPEAKING, true, actions);
             }
+            ListenEvent::BargeIn => caller.speaking.get_or_insert(present).barges_in = true,
             ListenEvent::Ended => {
                 caller.end_utterance(present);
                 self.report_speaker(CLIENT_SPEAKING, false, actions);
@@ -349,15 +356,15 @@ impl Conversing {
             ListenEvent::Text(words) => {
                 caller.failures = 0;
                 let utterance = caller.pending.pop_front().unwrap_or(present);
-                self.handle_words(&words, &utterance, actions);
+                self.handle_words(words, utterance, now, actions);
             }
             ListenEvent::Empty => {
                 caller.failures = 0;
-                caller.pending.pop_front();
+                caller.drop_utterance(self.speaker.is_interrupted());
             }
             ListenEvent::Failed(reason) => {
                 caller.failures += 1;
-                caller.pending.pop_front();
+                caller.drop_utterance(self.speaker.is_interrupted());
                 report(ConversationReport::failure(reason), actions);
                 if caller.failures == MAX_RECOGNITION_FAILURES {
                     self.end(SessionEnd::Failed(reason), actions);
@@ -365,23 +372,61 @@ impl Conversing {
             }
             ListenEvent::Unavailable(reason) => self.end(SessionEnd::Failed(reason), actions),
         }
+        if let Some(caller) = &mut self.caller
+            && caller.has_finished(now)
+        {
+            caller.end_turn(actions);
+        }
     }
 
     fn handle_words(
         &mut self,
-        words: &Transcript,
-        utterance: &Utterance,
+        words: Transcript,
+        utterance: Utterance,
+        now: Instant,
         actions: &mut VecDeque<Action>,
     ) {
-        if !utterance.is_during_reply {
+        let is_interruptible = self.is_interruptible();
+        let Some(caller) = &mut self.caller else {
+            return;
+        };
+        let interrupts_late = utterance.barges_in && is_interruptible && !caller.may_interrupt();
+        if interrupts_late {
+            self.speaker.interrupt(now, actions);
+        }
+        if interrupts_late || !utterance.is_during_reply {
+            caller.false_interruptions = 0;
             self.speaker.confirm_interruption();
         } else if !self.settings.reported_during_reply.has_speech() {
             return;
         }
-        report(
-            ConversationReport::prompt(words, &utterance.language),
-            actions,
-        );
+        caller.turn.add_words(words, utterance.since);
+        caller.language = utterance.language;
+    }
+
+    /// Stops the reply for the caller's voice, and lets it go on when no words can follow.
+    fn yield_to_caller(&mut self, now: Instant, actions: &mut VecDeque<Action>) {
+        let Some(caller) = &mut self.caller else {
+            return self.speaker.dismiss_interruption();
+        };
+        if self.speaker.is_done() {
+            caller.false_interruptions = 0;
+        }
+        let is_voice = |utterance: &Utterance| utterance.barges_in && caller.may_interrupt();
+        if caller.speaking.as_ref().is_some_and(is_voice) {
+            // This also holds back a reply that arrives while the caller is speaking.
+            if self.is_interruptible() {
+                self.speaker.interrupt(now, actions);
+            }
+        } else if !caller.pending.iter().any(is_voice) {
+            self.speaker.dismiss_interruption();
+        }
+    }
+
+    fn is_interruptible(&self) -> bool {
+        self.speaker
+            .interrupted_by()
+            .is_some_and(InputKinds::has_speech)
     }
 
     fn is_caller_speaking(&self) -> bool {
@@ -396,6 +441,10 @@ impl Conversing {
         }
         if self.is_caller_speaking() {
             self.report_speaker(CLIENT_SPEAKING, false, actions);
+        }
+        // A hold must not lose the words that have been recognised.
+        if let Some(caller) = &mut self.caller {
+            caller.end_turn(actions);
         }
         self.caller = listens.then(Caller::default);
         actions.push_back(if listens {
@@ -418,15 +467,41 @@ impl Conversing {
 }
 
 impl Caller {
-    fn is_idle(&self) -> bool {
-        self.speaking.is_none() && self.pending.is_empty()
+    fn may_interrupt(&self) -> bool {
+        self.false_interruptions < MAX_FALSE_INTERRUPTIONS
     }
 
-    /// Takes the utterance as it is at its end.
-    fn end_utterance(&mut self, mut utterance: Utterance) {
-        let beginning = self.speaking.take();
-        utterance.is_during_reply &= beginning.is_none_or(|then| then.is_during_reply);
+    fn has_finished(&self, now: Instant) -> bool {
+        (self.speaking.is_none() && self.pending.is_empty())
+            || self.turn.is_full(ListenSpec::MAX_LENGTH, now)
+    }
+
+    /// `present` describes the reply and the language at the end of the utterance.
+    fn end_utterance(&mut self, present: Utterance) {
+        let utterance = match self.speaking.take() {
+            Some(beginning) => Utterance {
+                language: present.language,
+                is_during_reply: beginning.is_during_reply && present.is_during_reply,
+                ..beginning
+            },
+            None => present,
+        };
         self.pending.push_back(utterance);
+    }
+
+    /// The oldest utterance has no words.
+    fn drop_utterance(&mut self, is_reply_stopped: bool) {
+        let utterance = self.pending.pop_front();
+        if is_reply_stopped && utterance.is_some_and(|utterance| utterance.barges_in) {
+            self.false_interruptions += 1;
+        }
+        self.turn.add_empty_result();
+    }
+
+    fn end_turn(&mut self, actions: &mut VecDeque<Action>) {
+        if let Some(words) = self.turn.take() {
+            report(ConversationReport::prompt(&words, &self.language), actions);
+        }
     }
 }
 

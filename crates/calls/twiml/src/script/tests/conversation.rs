@@ -7,6 +7,7 @@ use tandem_model::{ReasonCode, Transcript};
 use tandem_ssml::SpokenText;
 
 use super::{Call, document};
+use crate::ListenEvent::{BargeIn, Began, Ended};
 use crate::{
     Action, ConversationCommand, ConversationEvent, ConversationReport, ListenEvent, Prompt,
     ScriptChange, parse_saved, write,
@@ -71,7 +72,7 @@ fn hear(call: &mut Call, events: impl IntoIterator<Item = ListenEvent>) -> Strin
 }
 
 fn utter(call: &mut Call, result: ListenEvent) -> String {
-    hear(call, [ListenEvent::Began, ListenEvent::Ended, result])
+    hear(call, [Began, BargeIn, Ended, result])
 }
 
 fn yes() -> ListenEvent {
@@ -134,14 +135,11 @@ fn speech_drops_the_reply_and_its_late_tokens() {
     call.wait(1);
 
     assert_eq!(
-        hear(&mut call, [ListenEvent::Began]),
+        hear(&mut call, [Began, BargeIn]),
         "hush interrupt:Hello. We open at:2000"
     );
     assert_eq!(token(&mut call, " more. And"), "");
-    assert_eq!(
-        hear(&mut call, [ListenEvent::Ended, yes()]),
-        "prompt:yes:en-US"
-    );
+    assert_eq!(hear(&mut call, [Ended, yes()]), "prompt:yes:en-US");
     assert_eq!(reply(&mut call, "Fine"), "say:Fine");
 }
 
@@ -156,9 +154,69 @@ fn reply_goes_on_after_a_cough() {
 }
 
 #[test]
+fn only_words_stop_a_reply_after_three_coughs() {
+    let mut call = opened("welcomeGreeting='Hello'");
+    let coughed = "hush interrupt::0 say:Hello";
+
+    for expected in [coughed, coughed, coughed, "", ""] {
+        assert_eq!(utter(&mut call, ListenEvent::Empty), expected);
+    }
+    assert_eq!(hear(&mut call, [Began, BargeIn, Ended]), "");
+    assert_eq!(
+        hear(&mut call, [yes()]),
+        "hush interrupt::0 prompt:yes:en-US"
+    );
+    reply(&mut call, "Hello");
+    assert_eq!(utter(&mut call, ListenEvent::Empty), coughed);
+}
+
+#[test]
+fn overlapping_noises_let_the_reply_go_on() {
+    let mut call = opened("welcomeGreeting='Hello'");
+    hear(&mut call, [Began, BargeIn]);
+
+    for expected in ["", "", "say:Hello", ""] {
+        assert_eq!(
+            hear(&mut call, [Ended, Began, BargeIn, ListenEvent::Empty]),
+            expected
+        );
+    }
+}
+
+#[test]
+fn word_that_does_not_interrupt_is_reported_on_request() {
+    for (attributes, expected) in [
+        ("", ""),
+        ("reportInputDuringAgentSpeech='speech'", "prompt:yes:en-US"),
+    ] {
+        let mut call = opened(attributes);
+        reply(&mut call, "Well");
+
+        assert_eq!(hear(&mut call, [Began, Ended, yes()]), expected);
+    }
+}
+
+#[test]
+fn speech_after_a_pause_belongs_to_the_prompt() {
+    let speaking_again = || {
+        let mut call = opened("");
+        assert_eq!(hear(&mut call, [Began, BargeIn, Ended, Began, yes()]), "");
+        call
+    };
+
+    assert_eq!(
+        hear(&mut speaking_again(), [BargeIn, Ended, yes()]),
+        "prompt:yes yes:en-US"
+    );
+    let mut held = speaking_again();
+    held.script.handle_hold(true);
+    assert_eq!(held.actions(), "prompt:yes:en-US stop-listening");
+}
+
+#[test]
 fn reply_does_not_talk_over_the_caller() {
     let mut call = opened("");
-    hear(&mut call, [ListenEvent::Began]);
+    hear(&mut call, [Began, BargeIn]);
 
     assert_eq!(reply(&mut call, "Well"), "interrupt::0");
 }

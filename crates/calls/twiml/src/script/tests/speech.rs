@@ -3,7 +3,7 @@
 use tandem_model::{ReasonCode, Transcript};
 
 use super::{Call, MAX_FETCHES, REDIRECT, document};
-use crate::ListenEvent::{self, Began, Empty, Ended, Failed, Text, Unavailable};
+use crate::ListenEvent::{self, BargeIn, Began, Empty, Ended, Failed, Text, Unavailable};
 
 const SPEECH: &str = "input='speech'";
 const BOTH: &str = "input='dtmf speech' numDigits='1'";
@@ -23,8 +23,12 @@ fn hear(call: &mut Call, events: &[ListenEvent]) -> String {
     call.actions()
 }
 
+fn words(text: &str) -> ListenEvent {
+    Text(Transcript::new(text, None))
+}
+
 fn sales() -> ListenEvent {
-    Text(Transcript::new("sales", None))
+    words("sales")
 }
 
 #[test]
@@ -42,7 +46,8 @@ fn timeout_waits_for_the_recogniser() {
 fn cough_keeps_the_prompt_and_the_question() {
     let mut call = ask("input='speech' actionOnEmptyResult='true'");
 
-    assert_eq!(hear(&mut call, &[Began]), "hush");
+    assert_eq!(hear(&mut call, &[Began]), "");
+    assert_eq!(hear(&mut call, &[BargeIn]), "hush");
     assert_eq!(hear(&mut call, &[Ended, Empty]), "say:Who?");
     call.end_prompt();
     hear(&mut call, &[Began, Ended]);
@@ -52,10 +57,81 @@ fn cough_keeps_the_prompt_and_the_question() {
 }
 
 #[test]
+fn word_that_does_not_interrupt_answers_the_question() {
+    let mut call = ask(SPEECH);
+
+    assert_eq!(hear(&mut call, &[Began, Ended]), "");
+    assert_eq!(
+        hear(&mut call, &[sales()]),
+        "stop-listening hush fetch:sales"
+    );
+}
+
+#[test]
+fn speech_after_a_pause_belongs_to_the_answer() {
+    let failed = Failed(ReasonCode::TranscriptionFailed);
+    for (rest, expected) in [
+        (vec![BargeIn, Ended, words("0122")], "fetch:415 0122"),
+        (vec![BargeIn, Ended, Empty], "fetch:415"),
+        (vec![Ended, failed.clone()], "fetch:415"),
+        (vec![BargeIn, Ended, failed], "fetch:"),
+    ] {
+        let mut call = ask(SPEECH);
+        call.end_prompt();
+
+        assert_eq!(
+            hear(&mut call, &[Began, BargeIn, Ended, Began, words("415")]),
+            ""
+        );
+        assert_eq!(call.wait(9), "");
+        let actions = hear(&mut call, &rest);
+        assert!(actions.ends_with(expected), "{actions}");
+    }
+}
+
+#[test]
+fn endless_answer_is_cut() {
+    for (attributes, result, seconds) in [
+        (SPEECH, words("and"), 30),
+        ("input='speech' maxSpeechTime='10'", words("and"), 10),
+        (SPEECH, Empty, 6),
+    ] {
+        let mut call = ask(attributes);
+        hear(&mut call, &[Began, BargeIn, Ended, Began, words("So")]);
+
+        let answered = (2..100).step_by(2).find(|_| {
+            call.wait(2);
+            hear(&mut call, &[Ended, Began, result.clone()]).contains("fetch:So")
+        });
+
+        assert_eq!(answered, Some(seconds), "{attributes}");
+    }
+}
+
+#[test]
+fn rest_of_an_answer_does_not_answer_the_next_question() {
+    for (seconds, expected) in [
+        (0, "hush notice:answer-cut-off say:Who?"),
+        (1, "hush stop-listening fetch:0122"),
+    ] {
+        let mut call = ask(SPEECH);
+        hear(&mut call, &[Began, BargeIn, Ended, words("415")]);
+        call.script
+            .handle_document(Ok(document(&question(SPEECH))), call.now);
+        call.wait(seconds);
+
+        assert_eq!(
+            hear(&mut call, &[Began, BargeIn, Ended, words("0122")]),
+            expected
+        );
+    }
+}
+
+#[test]
 fn endless_noise_ends_the_question() {
     let mut call = ask(SPEECH);
-    hear(&mut call, &[Began]);
-    let overlapping = [Ended, Began, Empty];
+    hear(&mut call, &[Began, BargeIn]);
+    let overlapping = [Ended, Began, BargeIn, Empty];
 
     for expected in ["", "", "say:Who?", ""] {
         assert_eq!(hear(&mut call, &overlapping), expected);
@@ -79,7 +155,7 @@ fn first_input_decides() {
         (Empty, "stop-listening fetch:1"),
     ] {
         let mut call = ask(BOTH);
-        hear(&mut call, &[Began]);
+        hear(&mut call, &[Began, BargeIn]);
         assert_eq!(call.press("12"), "");
         assert_eq!(hear(&mut call, &[Ended, result]), expected);
     }
@@ -87,7 +163,12 @@ fn first_input_decides() {
 
 #[test]
 fn failed_recogniser_leaves_the_keys_or_the_next_verb() {
-    let failure = [Began, Ended, Failed(ReasonCode::TranscriptionFailed)];
+    let failure = [
+        Began,
+        BargeIn,
+        Ended,
+        Failed(ReasonCode::TranscriptionFailed),
+    ];
     let noted = "hush notice:transcription-failed stop-listening";
     let mut with_keys = ask(BOTH);
 
