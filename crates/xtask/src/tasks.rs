@@ -265,7 +265,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long voice",
                 "tests/audio/voice_activity/run",
-                "Compares voice activity detectors on speech with noise; downloads 70 MB of recordings",
+                "Measures speech input and machine detection on recorded words, noises and mailboxes; downloads 340 MB",
             ),
             Task::script(
                 "long codecs",

@@ -1,35 +1,22 @@
-"""Speech and noise at 8 kHz. The recordings are those of Debian's packages for Asterisk, in the folder SOUNDS."""
+"""Short greetings, mailboxes and steady noises at 8 kHz. They are generated, or made of the recordings for tuning."""
 
 import functools
 import io
-import os
 import subprocess
-import wave
-from pathlib import Path
 
 import numpy as np
+from recordings import RATE, find, read, tuning
 
-RATE = 8000
-FOLDER = Path(os.environ["SOUNDS"])
-SPEAKERS = sorted(FOLDER.glob("sounds/*_*_*"))
 MAILBOX = "I cannot take your call right now, so please leave a message after the tone."
-
-
-@functools.cache
-def read(file):
-    with wave.open(file if isinstance(file, io.BytesIO) else str(file)) as sound:
-        samples = np.frombuffer(sound.readframes(10**8), np.int16)
-        step = sound.getframerate() / RATE
-    audible = np.flatnonzero(np.abs(samples) > samples.max() / 100)
-    return np.interp(np.arange(audible[0], audible[-1], step), np.arange(len(samples)), samples)
 
 
 def espeak(text, voice):
     return read(io.BytesIO(subprocess.check_output(["espeak-ng", "-v", voice, "--stdout", text])))
 
 
+@functools.cache
 def recorded(*names):
-    return [read(speaker / f"{name}.wav") for speaker in SPEAKERS for name in names]
+    return [read(speaker / f"{name}.wav") for speaker in tuning().speakers for name in names]
 
 
 @functools.cache
@@ -46,7 +33,7 @@ def mailboxes():
     return recorded("vm-intro", "vm-rec-unv", "vm-review", "demo-thanks") + generated
 
 
-def at_level(samples, dbov):
+def at_mean_level(samples, dbov):
     return samples / (samples.std() or 1) * 32768 * 10 ** (dbov / 20)
 
 
@@ -77,14 +64,14 @@ def murmur(length, random):
 
 def babble(length, random):
     """Six recorded voices at once."""
-    return sum(excerpt(at_level(talk, -20), length, random) for talk in recorded("demo-instruct", "demo-congrats"))
+    return sum(excerpt(at_mean_level(talk, -20), length, random) for talk in recorded("demo-instruct", "demo-congrats"))
 
 
 def music(length, random):
     """Recorded pieces, a new one each minute."""
-    pieces = random.permutation(sorted(FOLDER.glob("moh/*.wav")))
+    pieces = random.permutation(find("asterisk/moh/*.wav"))
     part = min(length, 60 * RATE)
-    return np.concatenate([at_level(excerpt(read(piece), part, random), -20) for piece in pieces[: length // part]])
+    return np.concatenate([at_mean_level(excerpt(read(piece), part, random), -20) for piece in pieces[: length // part]])
 
 
 def melody(length, random):
@@ -99,7 +86,7 @@ def knocks(length, random):
     """One a second, dull or ringing. Their peaks are about as loud as the voice."""
     def knock():
         sound = [random.normal(size=RATE), band(80, 500, RATE, random), harmonics(random.uniform(90, 400), 2, RATE)][random.integers(3)]
-        return np.roll(at_level(sound, -20) * np.exp(-np.arange(RATE) / random.uniform(100, 700)), random.integers(RATE // 2))
+        return np.roll(at_mean_level(sound, -20) * np.exp(-np.arange(RATE) / random.uniform(100, 700)), random.integers(RATE // 2))
 
     return np.concatenate([knock() for _ in range(length // RATE)])
 

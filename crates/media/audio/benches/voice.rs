@@ -1,26 +1,25 @@
-//! Runs the detectors that are written in Rust for `tests/audio/voice_activity`, which compares them with others.
+//! Runs the detectors of a call over a sound, for `tests/audio/voice_activity`.
 //!
-//! The argument names the detector. Standard input has 16-bit little-endian samples at 8 kHz. The first line of the output has
-//! `1` or `0` for each frame of 20 ms, and the second one the seconds that this took. `machine` prints its result and its frame.
+//! Standard input has 16-bit little-endian samples at 8 kHz. Each line of the output has an event and its frame of 20 ms.
+//! The argument says what the call does:
+//!
+//! - `machine` and `message-end` detect an answering machine.
+//! - `question` listens for an answer, and `prompt` does so while a prompt plays.
 
 #![expect(clippy::print_stdout, reason = "a bench prints its figures")]
 
 use std::io::{self, Read};
-use std::time::Instant;
 
-use nnnoiseless::DenoiseState;
-use tandem_audio::{
-    MachineDetector, ROOM_FRAME, SpeechDetector, Upsampler, VoiceDetector, level_below,
-};
+use tandem_audio::{Endpointer, Endpointing, MachineDetector, PcmFrame, Prompt, VoiceEvent};
 use tandem_model::MachineDetection;
 
 const RATE: u32 = 8_000;
 type Frame = [i16; 160];
 
 fn main() -> io::Result<()> {
-    let Some(name) = std::env::args()
+    let Some(mode) = std::env::args()
         .nth(1)
-        .filter(|name| !name.starts_with('-'))
+        .filter(|mode| !mode.starts_with('-'))
     else {
         println!("run this bench with `cargo xtask long voice`");
         return Ok(());
@@ -29,59 +28,50 @@ fn main() -> io::Result<()> {
     io::stdin().read_to_end(&mut octets)?;
     let samples = Vec::from_iter(octets.as_chunks().0.iter().copied().map(i16::from_le_bytes));
     let frames = samples.as_chunks().0;
-    match name.as_str() {
-        "level" => {
-            let mut detector = SpeechDetector::default();
-            show(frames, |frame| detector.hears_sound(level_below(frame)));
+    match mode.as_str() {
+        "machine" | "message-end" => {
+            let settings = MachineDetection {
+                awaits_message_end: mode == "message-end",
+                ..MachineDetection::default()
+            };
+            show_answer(frames, settings);
         }
-        "voice" => {
-            let mut detector = VoiceDetector::default();
-            show(frames, |frame| {
-                detector.hears_voice(frame, level_below(frame))
-            });
-        }
-        "rnnoise" => show(frames, rnnoise()),
-        "machine" => show_answer(frames),
+        "question" => show_events(frames, &[]),
+        "prompt" => show_events(frames, Prompt::TestCall.samples()),
         _ => {
             return Err(io::Error::other(format!(
-                "unknown detector {name}: use level, voice, rnnoise or machine"
+                "unknown mode {mode}: use machine, message-end, question or prompt"
             )));
         }
     }
     Ok(())
 }
 
-fn rnnoise() -> impl FnMut(&Frame) -> bool {
-    let mut upsampler = Upsampler::new(RATE);
-    let mut state = DenoiseState::new();
-    move |frame| {
-        let mut raised = [0; ROOM_FRAME];
-        upsampler.process(frame, &mut raised);
-        let sum: f32 = raised
-            .map(f32::from)
-            .chunks(DenoiseState::FRAME_SIZE)
-            .map(|half| state.process_frame(&mut [0.0; DenoiseState::FRAME_SIZE], half))
-            .sum();
-        sum / 2.0 >= 0.5
+fn show_events(frames: &[Frame], prompt: &[i16]) {
+    let mut endpointer = Endpointer::new(Endpointing::default(), RATE);
+    let mut prompt = prompt.chunks_exact(Prompt::RATE as usize / 50).cycle();
+    for (index, frame) in frames.iter().enumerate() {
+        endpointer.push_prompt(prompt.next().map(PcmFrame::from));
+        for event in endpointer.push(frame[..].into()) {
+            let name = match event {
+                VoiceEvent::Began => "began",
+                VoiceEvent::BargeIn => "barge-in",
+                VoiceEvent::Ended(utterance) if utterance.is_doubtful() => "doubtful",
+                VoiceEvent::Ended(_) => "speech",
+                VoiceEvent::Cancelled => "cancelled",
+            };
+            println!("{name} {index}");
+        }
     }
 }
 
-fn show(frames: &[Frame], mut has_voice: impl FnMut(&Frame) -> bool) {
-    let start = Instant::now();
-    let marks: String = frames
-        .iter()
-        .map(|frame| if has_voice(frame) { '1' } else { '0' })
-        .collect();
-    println!("{marks}\n{}", start.elapsed().as_secs_f64());
-}
-
-fn show_answer(frames: &[Frame]) {
-    let mut detector = MachineDetector::new(MachineDetection::default());
+fn show_answer(frames: &[Frame], settings: MachineDetection) {
+    let mut detector = MachineDetector::new(settings);
     for (index, frame) in frames.iter().enumerate() {
         if let Some(result) = detector.detect(frame[..].into()) {
-            println!("{result:?}\n{index}");
+            println!("{result:?} {index}");
             return;
         }
     }
-    println!("Unknown\n{}", frames.len());
+    println!("Unknown {}", frames.len());
 }
