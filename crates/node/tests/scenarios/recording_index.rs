@@ -17,6 +17,9 @@ use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::direct;
 use crate::support::{Node, TANDEM, post, write_node_config};
 
+/// The store does not say whether an object with this in its name exists.
+const WRITE_ONLY: &str = "write-only";
+
 /// A store that keeps its objects in memory, and lists nothing. Its thread ends with the process.
 #[derive(Clone)]
 struct Store {
@@ -79,6 +82,7 @@ impl Store {
                 objects.remove(path);
                 (200, Vec::new())
             }
+            _ if path.contains(WRITE_ONLY) => (403, Vec::new()),
             _ => (404, Vec::new()),
         }
     }
@@ -387,4 +391,31 @@ fn recordings_in_a_bucket_outlive_their_node() {
     cluster.restart(0);
     complete(third, 0);
     assert_eq!(store.count(), 0);
+}
+
+#[test]
+fn write_only_credentials_replace_no_recording() {
+    let data = tempfile::tempdir().expect("a folder");
+    let store = Store::start();
+    let node = Node::start(data.path(), &[]);
+    node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
+    let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 400.0);
+    anna.call();
+
+    for count in 1..=2 {
+        let request = store.composite(WRITE_ONLY);
+        let started = ask(
+            node.http,
+            "livekit.Egress/StartRoomCompositeEgress",
+            &request,
+        );
+        ask(
+            node.http,
+            "livekit.Egress/StopEgress",
+            &json!({"egress_id": started["egress_id"]}),
+        );
+        complete(node.http, count);
+    }
+
+    assert_eq!(store.count(), 2);
 }

@@ -328,7 +328,7 @@ impl Archive {
     /// Returns the URL of the object.
     async fn upload(&self, recording: &mut Recording) -> io::Result<String> {
         let store = self.connect(recording).await?;
-        if store.contains(&object_key(recording)?).await? {
+        if store.may_contain(&object_key(recording)?).await? {
             recording.make_name_unique();
         }
         let content_type = if recording.is_encrypted {

@@ -140,13 +140,11 @@ pub(crate) struct OpenBucket {
 }
 
 impl OpenBucket {
-    pub(crate) async fn contains(&self, key: &Path) -> io::Result<bool> {
+    /// Whether an upload under this key could replace an object. Credentials that may only write can never rule that out.
+    pub(crate) async fn may_contain(&self, key: &Path) -> io::Result<bool> {
         match self.store.head(key).await {
-            Ok(_) => Ok(true),
-            // Credentials that may only write cannot find an earlier object, which is then replaced.
-            Err(
-                object_store::Error::NotFound { .. } | object_store::Error::PermissionDenied { .. },
-            ) => Ok(false),
+            Ok(_) | Err(object_store::Error::PermissionDenied { .. }) => Ok(true),
+            Err(object_store::Error::NotFound { .. }) => Ok(false),
             Err(_) => Err(self.transport.fault()),
         }
     }
