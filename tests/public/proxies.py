@@ -277,6 +277,33 @@ def nginx_http():
     check_http(BehindNginx)
 
 
+def nginx_grpc():
+    def call(method, message):
+        """Returns the fields of the response's headers and trailers."""
+        headers = node.authorization() | {"Content-Type": "application/grpc", "TE": "trailers", "X-Forwarded-For": FORGED_IP}
+        command = ["curl", "--silent", "--http2", "--noproxy", "*", "--dump-header", "-", "--output", os.devnull, "--data-binary", "@-",
+                   "--cacert", node.folder / "tandem.crt", "--interface", node.client_ip, "--resolve", f"{DOMAIN}:{HTTPS_PORT}:{node.public_ip}",
+                   *(f"-H{name}: {value}" for name, value in headers.items()), f"https://{DOMAIN}:{HTTPS_PORT}/{method}"]
+        frame = b"\0" + len(message).to_bytes(4, "big") + message
+        output = subprocess.run(command, input=frame, capture_output=True, timeout=DEADLINE_SECONDS).stdout.decode()
+        return dict(re.findall(r"(\S+): (.*)\r", output))
+
+    def field(number, value):
+        """Encodes a field of protobuf with less than 128 bytes."""
+        return bytes([number << 3 | 2, len(value)]) + value
+
+    with running(BehindNginx) as node:
+        # A trunk with a number.
+        created = call("livekit.SIP/CreateSIPInboundTrunk", field(1, field(4, b"+4930111")))
+        assert created.get("grpc-status") == "0", created
+        assert node.api("Admin/ListHistory", {})["entries"][0]["source"] == node.client_ip
+
+        # A draft of 60 empty objects.
+        refused = call("tandem.admin.v1.Admin/Apply", field(1, field(1, b"") * 60))
+        assert refused.get("grpc-status") == "3", refused
+        assert refused["problem_count"] == "60" and json.loads(refused["problems"]), refused
+
+
 def nginx_rate_limit():
     check_rate_limit(BehindNginx)
 
@@ -323,5 +350,5 @@ def sip_needs_header_of_trusted_proxy():
         assert not is_served(node.other_ip, node.client_ip)
 
 
-TESTS = [nginx_http, nginx_rate_limit, nginx_sip, haproxy_http, haproxy_rate_limit, haproxy_sip, only_proxies_name_http_clients,
+TESTS = [nginx_http, nginx_grpc, nginx_rate_limit, nginx_sip, haproxy_http, haproxy_rate_limit, haproxy_sip, only_proxies_name_http_clients,
          sip_needs_header_of_trusted_proxy]

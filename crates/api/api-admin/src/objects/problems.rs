@@ -9,7 +9,7 @@ use tandem_api_base::ApiError;
 use tandem_catalog::{ObjectId, Refusal};
 use tandem_wire::admin as wire;
 
-/// Bytes of the listed problems. A gRPC status carries them twice, and clients accept 8 KiB of headers.
+/// Bytes of the listed problems. A gRPC status has them in its headers, and so may list fewer.
 const LISTED_BYTES: usize = 2_500;
 /// Bytes that a problem takes in JSON besides its field and text.
 const OVERHEAD_BYTES: usize = 50;

@@ -4,6 +4,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use prost::Message;
+use serde_json::Value;
 use tandem_wire::google_rpc::{ErrorInfo, Status};
 use tandem_wire::livekit::{
     SensitiveInputError, SensitiveInputErrorReason, SipStatus, SipTransferError, SipTransferReason,
@@ -24,20 +25,64 @@ const SENSITIVE_INPUT_ERROR: &str = "type.googleapis.com/livekit.SensitiveInputE
 /// The domain in which the reasons are defined.
 const DOMAIN: &str = "tandem";
 
+/// The most bytes of a status in the headers of a response. nginx accepts 4 KiB of headers by default, and responds with 502 to more.
+const MAX_STATUS_LEN: usize = 3_500;
+/// A shorter text is never cut.
+const MIN_TEXT_LEN: usize = 64;
+
+/// An error that is too long for the headers loses the end of its longest texts, or the last items of a list in JSON.
 impl From<ApiError> for tonic::Status {
-    fn from(error: ApiError) -> Self {
-        let mut metadata = MetadataMap::new();
-        for (key, value) in &error.meta {
-            // Metadata must be ASCII. The details contain all values.
-            if let (Ok(key), Ok(value)) =
-                (AsciiMetadataKey::from_bytes(key.as_bytes()), value.parse())
-            {
-                metadata.insert(key, value);
+    fn from(mut error: ApiError) -> Self {
+        loop {
+            let status = whole_status(&error);
+            let longest = error
+                .meta
+                .values_mut()
+                .chain([&mut error.message])
+                .max_by_key(|text| text.len());
+            match longest {
+                Some(text)
+                    if text.len() > MIN_TEXT_LEN && headers_len(&status) > MAX_STATUS_LEN =>
+                {
+                    shorten(text)
+                }
+                _ => return status,
             }
         }
-        let code = error.code.grpc();
-        let details = encode(code, &error);
-        Self::with_details_and_metadata(code, error.message, details, metadata)
+    }
+}
+
+fn whole_status(error: &ApiError) -> tonic::Status {
+    let mut metadata = MetadataMap::new();
+    for (key, value) in &error.meta {
+        // Metadata must be ASCII. The details contain all values.
+        if let (Ok(key), Ok(value)) = (AsciiMetadataKey::from_bytes(key.as_bytes()), value.parse())
+        {
+            metadata.insert(key, value);
+        }
+    }
+    let code = error.code.grpc();
+    tonic::Status::with_details_and_metadata(code, &error.message, encode(code, error), metadata)
+}
+
+/// As they are sent: the message with percent signs, and the details in base64.
+fn headers_len(status: &tonic::Status) -> usize {
+    let response = status.clone().into_http::<()>();
+    response
+        .headers()
+        .iter()
+        .map(|(name, value)| name.as_str().len() + value.len())
+        .sum()
+}
+
+/// Removes about a quarter. A list stays valid JSON.
+fn shorten(text: &mut String) {
+    if let Ok(Value::Array(mut items)) = text.parse() {
+        items.truncate(items.len() * 3 / 4);
+        *text = Value::Array(items).to_string();
+    } else {
+        text.truncate(text.floor_char_boundary(text.len() * 3 / 4));
+        text.push_str("...");
     }
 }
 
@@ -114,4 +159,29 @@ pub fn error_details(code: tonic::Code, error: &ApiError) -> String {
         details: sip_details(error).collect(),
     };
     STANDARD.encode(status.encode_to_vec())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn long_errors_fit_into_the_headers() {
+        let problems = json!(vec![json!({"text": "a".repeat(100)}); 30]).to_string();
+        for message in ["wrong".to_owned(), "ü".repeat(50_000)] {
+            let error = ApiError::invalid(message)
+                .with("problems", problems.clone())
+                .with("problem_count", "30");
+
+            let status = tonic::Status::from(error);
+
+            assert!(headers_len(&status) <= MAX_STATUS_LEN);
+            let value = |key| status.metadata().get(key).unwrap().to_str().unwrap();
+            let listed: Vec<Value> = serde_json::from_str(value("problems")).unwrap();
+            assert!(listed.len() > 2, "{listed:?}");
+            assert_eq!(value("problem_count"), "30");
+        }
+    }
 }
