@@ -236,26 +236,52 @@ pub(crate) fn ci(_: &[&str]) -> bool {
     report.finish()
 }
 
-pub(crate) fn nightly(_: &[&str]) -> bool {
+/// The steps that `nightly` runs after `ci` and before [`NEWEST_SDKS`], by name.
+const NIGHTLY_STEPS: [(&str, &str); 8] = [
+    (
+        "docs",
+        "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
+    ),
+    ("cargo-test", "cargo test --quiet"),
+    ("fuzzers", "tests/fuzz/run 60"),
+    ("api-fuzzer", "tests/fuzz/api"),
+    ("feed", "tests/examples/nats/run"),
+    ("seeds", "tests/cluster/simulation"),
+    // Only a release build has jemalloc.
+    ("release-build", "cluster/packages/build"),
+    (
+        "release-packages",
+        "tests/deployment/packages target/packages",
+    ),
+];
+const NEWEST_SDKS: &str = "newest-sdks";
+
+/// Runs the named steps alone. Without names, it runs `ci` and then all of them.
+pub(crate) fn nightly(chosen: &[&str]) -> bool {
+    let names = Vec::from_iter(
+        NIGHTLY_STEPS
+            .iter()
+            .map(|(name, _)| *name)
+            .chain([NEWEST_SDKS]),
+    );
+    if let Some(unknown) = chosen.iter().find(|name| !names.contains(name)) {
+        eprintln!(
+            "`nightly` has no step {unknown}. Choose from: {}",
+            names.join(" ")
+        );
+        return false;
+    }
+    let is_chosen = |name| chosen.is_empty() || chosen.contains(&name);
     let report = Report::new();
-    if run_ci(&report) {
-        report.run_each(&[
-            Step::new(
-                "docs",
-                "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
-            ),
-            Step::new("plain cargo test", "cargo test --quiet"),
-            Step::new("fuzzers", "tests/fuzz/run 60"),
-            Step::new("API fuzzer", "tests/fuzz/api"),
-            Step::new("feed", "tests/examples/nats/run"),
-            Step::new("more seeds", "tests/cluster/simulation"),
-            // Only a release build has jemalloc.
-            Step::new("release build", "cluster/packages/build"),
-            Step::new(
-                "release packages",
-                "tests/deployment/packages target/packages",
-            ),
-        ]);
+    if chosen.is_empty() && !run_ci(&report) {
+        return report.finish();
+    }
+    for (name, line) in NIGHTLY_STEPS {
+        if is_chosen(name) {
+            report.run(&Step::new(name, line));
+        }
+    }
+    if is_chosen(NEWEST_SDKS) {
         test_newest_sdks(&report);
     }
     report.finish()
@@ -263,7 +289,7 @@ pub(crate) fn nightly(_: &[&str]) -> bool {
 
 fn test_newest_sdks(report: &Report) {
     // A report of its own, so that a failure here is not taken for one with the locked versions.
-    report.record("newest SDKs", || {
+    report.record(NEWEST_SDKS, || {
         let newest = Report::new();
         if newest.run(&Step::new("set-up", "env NEWEST=1 tests/setup")) {
             newest.run_each(&["compatibility", "peers", "agents", "bots"].map(step));

@@ -50,7 +50,7 @@ const GROUPS: &[Group] = &[
             Task::function(
                 "nightly",
                 checks::nightly,
-                "`ci`, then cargo doc, the fuzzers, more seeds, release packages and the newest SDKs",
+                "`ci`, then cargo doc, the fuzzers, more seeds, release packages and the newest SDKs; name steps to run only those",
             ),
         ],
     },
