@@ -7,10 +7,11 @@ use std::sync::Arc;
 
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{
-    DispatchRule, Fallback, ReasonCode, RoomConfig, RuleAttributes, RuleHop, attribute,
+    DispatchRule, Fallback, MediaEncryption, ReasonCode, RoomConfig, RuleAttributes, RuleHop,
+    attribute,
 };
 
-use crate::has_unique_room;
+use crate::{has_unique_room, merged_media};
 
 const STATUS_CALLBACK: [&str; 3] = [
     attribute::VOICE_STATUS_URL,
@@ -22,7 +23,7 @@ const STATUS_CALLBACK: [&str; 3] = [
 ///
 /// Another rule keeps what `former` has decided about the call as a whole: its regions, its hidden number, its recording,
 /// its media and its mapping of headers. It also gets the status callback of `former`, and its attributes that are no
-/// settings of Tandem, unless it has its own. Any other target gives a copy of `former` with that destination.
+/// settings of Tandem, unless it has its own. If it requires encryption, it still does. Any other target gives a copy of `former` with that destination.
 ///
 /// # Errors
 /// [`ReasonCode::UnknownTarget`], or [`ReasonCode::OutsideRegions`] if the two rules have no region in common.
@@ -51,6 +52,9 @@ pub fn next_rule(
     // The codecs and the encryption have been negotiated, and the headers of the INVITE have been read.
     spec.media.clone_from(&former.spec.media);
     spec.media_encryption = former.spec.media_encryption;
+    if requires_encryption(stored) {
+        spec.media.get_or_insert_default().encryption = Some(MediaEncryption::Require);
+    }
     let of_former = former.spec.options.as_deref().cloned().unwrap_or_default();
     let mut options = spec.options.take().unwrap_or_default();
     options.residency = residency;
@@ -59,6 +63,12 @@ pub fn next_rule(
     spec.options = options.boxed();
     inherit_attributes(&mut spec.attributes, &former.spec.attributes);
     Ok(Arc::new(next))
+}
+
+/// Whether the rule takes only calls with encrypted media.
+#[must_use]
+pub fn requires_encryption(rule: &DispatchRule) -> bool {
+    merged_media(None, rule).encryption == Some(MediaEncryption::Require)
 }
 
 /// The present rule of a call that began at `first`, and has made these hops. Hops that today's rules no longer allow are

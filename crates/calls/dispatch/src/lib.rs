@@ -57,7 +57,7 @@ pub use built_in::BuiltInRule;
 pub use candidate::precedence;
 pub use circuit_breaker::{AttemptOutcome, CircuitBreaker};
 pub use considered::{Considered, MAX_CONSIDERED, Outcome};
-pub use continuation::{can_share_room, next_rule, rule_after};
+pub use continuation::{can_share_room, next_rule, requires_encryption, rule_after};
 pub use entry::{Entry, account_attributes, entry, has_unique_room, merged_media, room_name};
 pub use formats::HeaderField;
 pub use headers::{header_attributes, header_rules};

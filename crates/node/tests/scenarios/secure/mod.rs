@@ -10,11 +10,12 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use crate::baresip::Baresip;
-use crate::sipp;
 use crate::support::{Node, write_node_config};
 use crate::trace::check;
+use crate::{reason, sipp};
 use names::NameServer;
-use tandem_test_kit::{ChildProcess, free_port, require, until};
+use tandem_rtp_proto::Codec;
+use tandem_test_kit::{ChildProcess, Phone, free_port, require, until};
 
 const TANDEM: &str = env!("CARGO_BIN_EXE_tandem");
 const ALLOW: &str = "SIP_MEDIA_ENCRYPT_ALLOW";
@@ -581,4 +582,34 @@ fn https_and_grpc_use_the_certificates_of_sip() {
         .arg(format!("https://{}/", node.grpc))
         .output();
     assert_eq!(answer.expect("curl runs").stdout, b"2 200");
+}
+
+#[test]
+fn target_that_requires_encryption_refuses_a_plain_call() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    let create = |mut rule: Value| {
+        rule["rule"] = json!({"dispatchRuleDirect": {"roomName": "echo"}});
+        node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
+    };
+    create(
+        json!({"name": "safe", "media": {"encryption": REQUIRE}, "attributes": {"tandem.target_only": "true"}}),
+    );
+    let redirect = "<Response><Redirect>rule:safe</Redirect></Response>";
+
+    for (number, attributes) in [
+        ("100", json!({"tandem.route.forward": "rule:safe"})),
+        ("200", json!({"tandem.voice.twiml": redirect})),
+    ] {
+        create(json!({"numbers": [number], "attributes": attributes}));
+        let phone = Phone::new(node.sip, "anna", number, Codec::Pcmu, 440.0);
+        phone.invite(1, "");
+
+        let refusal = phone.expect("a final response", |message| message.status() >= 200);
+        assert!(
+            reason(&refusal).contains("no-common-crypto"),
+            "{}",
+            reason(&refusal)
+        );
+    }
 }

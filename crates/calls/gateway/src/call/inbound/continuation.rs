@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tandem_call::{AnswerPolicy, Input};
 use tandem_catalog::ProjectCatalog;
-use tandem_dispatch::next_rule;
+use tandem_dispatch::{next_rule, requires_encryption};
 use tandem_model::{DispatchRule, Fallback, InboundTrunk, ReasonCode, RuleExit, RuleHop};
 
 use super::routing::{self, CallRouting};
@@ -142,6 +142,13 @@ fn continue_at(
         return Err(ReasonCode::TooManyRules);
     }
     let next = next_rule(&plane.catalog_of(call.id.project()), &inbound.rule, target)?;
+    // The media of a live call has been negotiated, by the settings of its first rule.
+    if requires_encryption(&next)
+        && !requires_encryption(&inbound.rule)
+        && !call.media.is_encrypted()
+    {
+        return Err(ReasonCode::NoCommonCrypto);
+    }
     let residency = cx
         .location()
         .admit_at_rule(&next, &call.info)

@@ -540,6 +540,11 @@ impl CallMedia {
         }
     }
 
+    /// `false` while the peer's description is missing.
+    pub(super) fn is_encrypted(&self) -> bool {
+        self.session.webrtc().is_some() || self.stream.is_some_and(|stream| stream.srtp.is_some())
+    }
+
     /// How the keys of encrypted media were exchanged.
     fn key_exchange(&self, flow: Flow) -> Option<KeyExchange> {
         if self.session.webrtc().is_some() {
