@@ -122,14 +122,14 @@ async function checkRules() {
 }
 
 async function readPictures() {
-  const picture = page.getByRole("figure", {name: "The way of calls from main"});
+  const picture = page.getByRole("figure", {name: "The path of calls from main"});
   const branch = (condition) => picture.getByRole("listitem").filter({hasText: condition});
   await branch(/^Key 1.*sales.*ann.*No answer in 1m.*assistant/).waitFor();
   await branch(/^No answer in 1s.*Voicemail Smith & Sons/).waitFor();
   // Only the node knows whether the rule is closed now.
   const readText = async () => (await picture.getByRole("list").first().textContent()).replace("Closed now", "");
   const fromNode = await readText();
-  await inspect("numbers-way");
+  await inspect("numbers-path");
   await follow("main");
   await heading("Where its calls go");
   await picture.getByText(GREETING).waitFor();
@@ -147,8 +147,8 @@ async function explainByDay() {
   await field("Time").fill(noon.replace(" ", "T"));
   await field("Keys").fill("1");
   await button("Explain").click();
-  await field("The way of the call").getByText(/presse[sd] 1/).waitFor();
-  await page.getByRole("figure", {name: "The way of calls from sales"}).waitFor();
+  await field("The path of the call").getByText(/presse[sd] 1/).waitFor();
+  await page.getByRole("figure", {name: "The path of calls from sales"}).waitFor();
 }
 
 async function callWhileClosed() {
@@ -165,8 +165,8 @@ async function callWhileClosed() {
   let found;
   await until("the call's record", async () => ([found] = (await api("ListCalls")).calls).length > 0);
   await open(`calls/${found.call_id}`);
-  await field("The way of the call").getByRole("link", {name: "voicemail"}).waitFor();
-  await field("The way of the call").getByText("closed").waitFor();
+  await field("The path of the call").getByRole("link", {name: "voicemail"}).waitFor();
+  await field("The path of the call").getByText("closed").waitFor();
 }
 
 async function closeForToday() {

@@ -104,11 +104,11 @@ class Caller(FollowingPhone):
         calls = until("a list", lambda: self.node.ask("Admin/ListCalls", {"which": "all", "limit": 1000})).json().get("calls", [])
         return next((call for call in calls if call["sip_call_id"] == self.dialog.call_id), {})
 
-    def way(self):
-        return [f"{hop['exit']} {hop['target']}" for hop in self.record().get("way", [])]
+    def path(self):
+        return [f"{hop['exit']} {hop['target']}" for hop in self.record().get("path", [])]
 
-    def takes(self, *way):
-        until(f"the call takes the way {way}", lambda: self.way() == list(way))
+    def takes(self, *path):
+        until(f"the call takes the path {path}", lambda: self.path() == list(path))
 
     def participant(self):
         record = self.record()

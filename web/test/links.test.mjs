@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {branchesOf, captionOf, linksFrom, targetNames} from "../src/console/ways/links";
+import {branchesOf, captionOf, linksFrom, targetNames} from "../src/console/paths/links";
 
 function rule(name, settings) {
   const attributes = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`tandem.${key}`, value]));

@@ -6,6 +6,7 @@
 mod apply;
 mod audit_to_wire;
 mod call_moves;
+mod call_paths_to_wire;
 mod call_stream;
 mod calls;
 mod carrier;
@@ -32,7 +33,6 @@ mod trust_to_wire;
 mod usage;
 mod vault;
 mod watch;
-mod ways_to_wire;
 mod webhooks;
 
 pub use call_stream::{CallStream, CallStreams};

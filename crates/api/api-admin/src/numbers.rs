@@ -15,7 +15,7 @@ use tandem_model::{
 };
 use tandem_wire::admin as wire;
 
-use crate::ways_to_wire;
+use crate::call_paths_to_wire;
 
 const PAGE_SIZE: PageSize = PageSize {
     default: 1_000,
@@ -161,9 +161,9 @@ fn number_rule(rule: &DispatchRule, number: &str, catalog: &ProjectCatalog) -> w
     wire::NumberRule {
         rule_id: rule.id.to_string(),
         rule_name: rule.spec.name.to_string(),
-        destination: Some(ways_to_wire::destination(&destination, Some(rule))),
+        destination: Some(call_paths_to_wire::destination(&destination, Some(rule))),
         condition: condition(&rule.spec),
-        links: ways_to_wire::first_links(&mut links, tandem_telemetry::now()),
+        links: call_paths_to_wire::first_links(&mut links, tandem_telemetry::now()),
         has_more_links: links.next().is_some(),
     }
 }

@@ -185,7 +185,7 @@ fn details(details: &CallDetails) -> wire::Call {
             .map(ToString::to_string)
             .unwrap_or_default(),
         transfers: details.transfers.iter().map(transfer).collect(),
-        way: details.way.iter().map(hop).collect(),
+        path: details.path.iter().map(hop).collect(),
         attributes: details.attributes.iter().map(attribute).collect(),
         route_callback: details.route.as_deref().map(route_callback),
         sent_quality: details.sent_quality.map(sent_quality),

@@ -160,7 +160,7 @@ fn allowed_fields(call: wire::Call) -> wire::Call {
         attempts: call.attempts,
         route_set_id: call.route_set_id,
         transfers: call.transfers,
-        way: call.way,
+        path: call.path,
         route_callback: call.route_callback,
         attributes: call.attributes,
         sent_quality: call.sent_quality,

@@ -40,7 +40,7 @@ pub struct Expectation {
     pub rule: Box<str>,
     /// The name of the room, in which `*` stands for any text.
     pub room: Box<str>,
-    /// The last target on the call's way, such as `rule:night`. A call that stays at its rule has that rule.
+    /// The last target on the call's path, such as `rule:night`. A call that stays at its rule has that rule.
     pub target: Box<str>,
 }
 

@@ -5,13 +5,14 @@
 //! event updates the index in place. [`entry`] gives a matched call its room, identity and attributes. [`placement`]
 //! chooses the gateway of an outbound call, [`residency`] finds the regions that a call never leaves, and [`parts`] says
 //! where its other parts would be. `tandem-catalog` validates trunks and rules before they are stored.
-//! [`Routing`] plays calls that are not live along their whole [`Way`], for [`explain`] and [`policy_tests`].
+//! [`Routing`] plays calls that are not live along their whole [`CallPath`], for [`explain`] and [`policy_tests`].
 //! Read [`Attempt`] and [`Decision`] first; `NOTES.md` lists the differences from LiveKit with their reasons.
 
 mod asserted;
 mod attempt;
 mod bucket;
 mod built_in;
+mod call_path;
 mod candidate;
 mod circuit_breaker;
 mod considered;
@@ -49,11 +50,11 @@ mod trie;
 mod trunk_entry;
 mod trunk_index;
 mod trunkless;
-mod way;
 
 pub use asserted::{asserted_attributes, display_name};
 pub use attempt::{Attempt, Decision, Match, Refusal, Verdict};
 pub use built_in::BuiltInRule;
+pub use call_path::{CallPath, CallPathInput, CallTime};
 pub use candidate::precedence;
 pub use circuit_breaker::{AttemptOutcome, CircuitBreaker};
 pub use considered::{Considered, MAX_CONSIDERED, Outcome};
@@ -71,4 +72,3 @@ pub use projects::{ClusterRouting, Recipient};
 pub use routing::{Routed, Routing};
 pub use tandem_model::PinInput;
 pub use trunkless::CallsWithoutTrunk;
-pub use way::{CallTime, Way, WayInput};

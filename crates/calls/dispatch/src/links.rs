@@ -7,7 +7,7 @@ use std::collections::{HashSet, VecDeque};
 use tandem_catalog::{ProjectCatalog, rule_targets};
 use tandem_model::{DispatchRule, Fallback, RuleDestination, RuleExit, Timestamp, attribute};
 
-use crate::Way;
+use crate::CallPath;
 
 /// One step that calls can take from a rule to a target.
 #[derive(Clone, Debug)]
@@ -94,11 +94,11 @@ impl<'a> RuleLinks<'a> {
         }
     }
 
-    /// The links that a call can still take at the end of its way. Once it is in its room, the hours no longer concern it.
+    /// The links that a call can still take at the end of its path. Once it is in its room, the hours no longer concern it.
     #[must_use]
-    pub fn from_way(catalog: &'a ProjectCatalog, way: &'a Way) -> Self {
-        let mut links = Self::from_rule(catalog, way.last_rule());
-        if way.room_rule().is_some() {
+    pub fn from_path(catalog: &'a ProjectCatalog, path: &'a CallPath) -> Self {
+        let mut links = Self::from_rule(catalog, path.last_rule());
+        if path.room_rule().is_some() {
             links.pending.retain(|link| link.exit != RuleExit::Closed);
         }
         links

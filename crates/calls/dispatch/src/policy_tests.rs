@@ -5,7 +5,7 @@ use tandem_catalog::{Event, ProjectCatalog, Refusal};
 use tandem_model::{Expectation, Fallback, PolicyTest, matches_pattern};
 
 use crate::explain::label;
-use crate::{Attempt, CallTime, Routed, Routing, Way, WayInput};
+use crate::{Attempt, CallPath, CallPathInput, CallTime, Routed, Routing};
 
 /// The maximum number of failed tests that a refusal describes.
 const MAX_DESCRIBED: usize = 5;
@@ -47,7 +47,7 @@ pub fn attempt(test: &PolicyTest) -> Attempt<'_> {
 pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
     // An operator must be able to close a rule by hand, whatever tests are required.
     let time = test.at.map_or(CallTime::WhileOpen, CallTime::ByHours);
-    let input = WayInput::from_keys(time, &test.keys);
+    let input = CallPathInput::from_keys(time, &test.keys);
     let routed = routing.route(&attempt(test), &input, |_| test.is_authenticated);
     let expect = &test.expect;
     let mut failures = Vec::new();
@@ -91,18 +91,18 @@ pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
     if !room.is_some_and(|room| matches_pattern(&expect.room, room)) {
         fail("room", &expect.room, room);
     }
-    let way = routed.way();
-    if !way.is_some_and(|way| ends_at(way, &expect.target)) {
-        let actual = way.map(|way| way.target().to_string());
+    let path = routed.path();
+    if !path.is_some_and(|path| ends_at(path, &expect.target)) {
+        let actual = path.map(|path| path.target().to_string());
         fail("target", &expect.target, actual.as_deref());
     }
     (routed, failures)
 }
 
-/// Whether a text names the last target of a way. It may name a rule by its id.
-fn ends_at(way: &Way, expected: &str) -> bool {
-    let target = way.target();
-    let is_id = expected.strip_prefix(Fallback::RULE_PREFIX) == Some(way.last_rule().id.as_str());
+/// Whether a text names the last target of a path. It may name a rule by its id.
+fn ends_at(path: &CallPath, expected: &str) -> bool {
+    let target = path.target();
+    let is_id = expected.strip_prefix(Fallback::RULE_PREFIX) == Some(path.last_rule().id.as_str());
     expected == target.to_string() || (is_id && target.rule().is_some())
 }
 

@@ -3,8 +3,10 @@ use std::sync::Arc;
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{DispatchRule, InboundTrunk, ReasonCode, RuleHop, Timestamp};
 
-use crate::way::{Stop, WayFinder, room_pattern};
-use crate::{Attempt, CallNumbers, CallTime, Decision, Matcher, PinInput, Verdict, Way, WayInput};
+use crate::call_path::{CallPathFinder, Stop, room_pattern};
+use crate::{
+    Attempt, CallNumbers, CallPath, CallPathInput, CallTime, Decision, Matcher, PinInput, Verdict,
+};
 
 /// A catalog with its matcher, for calls that are not live: dry runs, replays and policy tests. Clones share both.
 #[derive(Clone)]
@@ -13,17 +15,17 @@ pub struct Routing {
     matcher: Arc<Matcher>,
 }
 
-/// The matcher's last decision on a call, and the call's way from there.
+/// The matcher's last decision on a call, and the call's path from there.
 #[derive(Clone, Debug)]
 pub struct Routed {
     /// The matcher's decision.
     pub decision: Decision,
     /// The state of the PIN dialogue at that decision.
     pub pin: PinInput,
-    /// The room at the end of the way, with `*` in place of a random suffix; `None` if the call enters none.
+    /// The room at the end of the path, with `*` in place of a random suffix; `None` if the call enters none.
     pub room: Option<String>,
     /// `None` unless a rule has taken the call.
-    way: Option<Way>,
+    path: Option<CallPath>,
 }
 
 impl Routing {
@@ -79,7 +81,7 @@ impl Routing {
     pub fn route(
         &self,
         call: &Attempt<'_>,
-        input: &WayInput,
+        input: &CallPathInput,
         has_credentials: impl Fn(&InboundTrunk) -> bool,
     ) -> Routed {
         let mut attempt = Attempt {
@@ -95,46 +97,46 @@ impl Routing {
             attempt.pin = call.pin;
         }
         let decision = self.matcher.evaluate(&attempt).cloned();
-        let way = self
-            .way_finder(&decision, call, input.time())
+        let path = self
+            .path_finder(&decision, call, input.time())
             .map(|finder| finder.follow(input));
-        Routed::new(decision, &attempt, way)
+        Routed::new(decision, &attempt, path)
     }
 
     /// Repeats the matcher's last decision on a past call, and follows the hops in its record.
     #[must_use]
     pub fn retrace(&self, attempt: &Attempt<'_>, started: Timestamp, hops: &[RuleHop]) -> Routed {
         let decision = self.matcher.evaluate(attempt).cloned();
-        let way = self
-            .way_finder(&decision, attempt, CallTime::At(started))
+        let path = self
+            .path_finder(&decision, attempt, CallTime::At(started))
             .map(|finder| finder.retrace(hops));
-        Routed::new(decision, attempt, way)
+        Routed::new(decision, attempt, path)
     }
 
-    fn way_finder<'a>(
+    fn path_finder<'a>(
         &'a self,
         decision: &'a Decision,
         call: &'a Attempt<'a>,
         time: CallTime,
-    ) -> Option<WayFinder<'a>> {
+    ) -> Option<CallPathFinder<'a>> {
         let Verdict::Enter(rule) = &decision.verdict else {
             return None;
         };
         let trunk = decision.trunk.as_deref();
-        Some(WayFinder::new(&self.catalog, trunk, call, rule, time))
+        Some(CallPathFinder::new(&self.catalog, trunk, call, rule, time))
     }
 }
 
 impl Routed {
-    fn new(decision: Decision, attempt: &Attempt<'_>, way: Option<Way>) -> Self {
-        let room = way
+    fn new(decision: Decision, attempt: &Attempt<'_>, path: Option<CallPath>) -> Self {
+        let room = path
             .as_ref()
-            .and_then(|way| room_pattern(way.room_rule()?, attempt));
+            .and_then(|path| room_pattern(path.room_rule()?, attempt));
         Self {
             decision,
             pin: attempt.pin,
             room,
-            way,
+            path,
         }
     }
 
@@ -153,25 +155,25 @@ impl Routed {
         }
     }
 
-    /// The rule at the end of the call's way.
+    /// The rule at the end of the call's path.
     #[must_use]
     pub fn last_rule(&self) -> Option<&DispatchRule> {
-        self.way().map(|way| &**way.last_rule()).or(self.rule())
+        self.path().map(|path| &**path.last_rule()).or(self.rule())
     }
 
     /// `None` unless a rule has taken the call.
     #[must_use]
-    pub fn way(&self) -> Option<&Way> {
-        self.way.as_ref()
+    pub fn path(&self) -> Option<&CallPath> {
+        self.path.as_ref()
     }
 
     /// The steps from [`Self::rule`] on.
     #[must_use]
     pub fn hops(&self) -> &[RuleHop] {
-        self.way().map(Way::hops).unwrap_or_default()
+        self.path().map(CallPath::hops).unwrap_or_default()
     }
 
-    /// The reason of a rejection, by the matcher or on the way.
+    /// The reason of a rejection, by the matcher or on the path.
     #[must_use]
     pub fn reason(&self) -> Option<ReasonCode> {
         match self.stop()? {
@@ -180,7 +182,7 @@ impl Routed {
         }
     }
 
-    /// The reason code of a rejection, or else the code of the verdict at the end of the way.
+    /// The reason code of a rejection, or else the code of the verdict at the end of the path.
     #[must_use]
     pub fn outcome(&self) -> &'static str {
         match self.stop() {
@@ -204,7 +206,7 @@ impl Routed {
     fn stop(&self) -> Option<Stop> {
         match &self.decision.verdict {
             Verdict::Refuse(refusal) => Some(Stop::from(*refusal)),
-            Verdict::Enter(_) => self.way()?.stop(),
+            Verdict::Enter(_) => self.path()?.stop(),
             Verdict::AskPin(_) => Some(Stop::AsksPin),
             Verdict::Challenge => None,
         }

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use chrono::{DateTime, Utc};
 use tandem_wire::admin::{Candidate, ExplainRequest, ExplainResponse};
 
-use super::way::{hop_table, link_table, targets};
+use super::call_path::{hop_table, link_table, targets};
 use crate::CliError;
 use crate::age::{parse_instant, to_timestamp};
 use crate::args::Common;
@@ -26,7 +26,7 @@ const CANDIDATES: &[Column<Candidate>] = &[
 
 /// The fields that follow the facts, in a form of their own.
 pub(super) const SHOWN_APART: [&str; 6] = [
-    "way",
+    "path",
     "links",
     "cause",
     "remedy",
@@ -145,14 +145,14 @@ fn headers(given: &[String]) -> Result<BTreeMap<String, String>, CliError> {
     Ok(headers)
 }
 
-/// Renders the facts, the way, cause and remedy, then the trunks and rules that were considered.
+/// Renders the facts, the path, cause and remedy, then the trunks and rules that were considered.
 pub(crate) fn render(response: &Received<ExplainResponse>) -> String {
     let mut facts = response.json_without(&SHOWN_APART);
-    if let Some((shown, now)) = facts.pointer_mut("/now/way").zip(response.now.as_ref()) {
-        *shown = targets(&now.way).into();
+    if let Some((shown, now)) = facts.pointer_mut("/now/path").zip(response.now.as_ref()) {
+        *shown = targets(&now.path).into();
     }
     let mut text = record(&facts);
-    text += &hop_table(&response.way);
+    text += &hop_table(&response.path);
     text += &link_table(&response.links);
     text += &reasons(&response.cause, &response.remedy, &response.considered);
     if response.candidates_left_out > 0 {

@@ -4,6 +4,7 @@ mod account;
 mod agent;
 mod apply;
 mod call;
+mod call_path;
 mod cluster;
 mod context;
 mod doctor;
@@ -30,7 +31,6 @@ mod trunk;
 mod usage;
 mod vault;
 mod version;
-mod way;
 mod webhook;
 mod what_if;
 

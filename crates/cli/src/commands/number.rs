@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Subcommand;
 use tandem_wire::admin::{ListNumbersRequest, NumberRouting, NumberRule};
 
-use super::way::{self, Branch};
+use super::call_path::{self, Branch};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -90,7 +90,7 @@ fn rows(item: &NumberRouting) -> Vec<Row> {
         rows.push(row(
             &rule.condition,
             &name,
-            way::destination(rule.destination.as_ref()),
+            call_path::destination(rule.destination.as_ref()),
         ));
         rows.extend(link_rows(rule));
     }
@@ -109,7 +109,7 @@ fn link_rows(rule: &NumberRule) -> impl Iterator<Item = Row> {
         rule: "more".to_owned(),
         destination: String::new(),
     });
-    way::branches(&rule.links)
+    call_path::branches(&rule.links)
         .into_iter()
         .chain(more)
         .map(|branch| Row {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 use tandem_wire::admin::{PolicyTestResult, PolicyTests, RunPolicyTestsResponse};
 
-use super::way::targets;
+use super::call_path::targets;
 use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Received, methods};
@@ -107,12 +107,12 @@ fn paths(args: &TestArgs) -> Vec<PathBuf> {
         .unwrap_or_else(|| vec![".".into()])
 }
 
-/// The name of a test, and the way that its call has taken from the first rule on.
+/// The name of a test, and the path that its call has taken from the first rule on.
 fn title(result: &PolicyTestResult) -> String {
     let name = plain(&result.test.as_ref().map(|test| &test.name));
-    match plain(&result.actual.as_ref().map(|actual| targets(&actual.way))).as_str() {
+    match plain(&result.actual.as_ref().map(|actual| targets(&actual.path))).as_str() {
         "" => name,
-        way => format!("{name}  (to {way})"),
+        path => format!("{name}  (to {path})"),
     }
 }
 

@@ -5,7 +5,7 @@ use std::io::Write;
 use chrono::{DateTime, SecondsFormat, Utc};
 use tandem_wire::admin::{CallRouting, ChangedCall, WhatIfRequest, WhatIfResponse};
 
-use super::way::targets;
+use super::call_path::targets;
 use crate::CliError;
 use crate::age::{parse_time, to_timestamp};
 use crate::args::Common;
@@ -33,8 +33,8 @@ const COLUMNS: &[Column<ChangedCall>] = &[
 ];
 /// Shown only if a listed call belongs to another project than the default one.
 const PROJECT: Column<ChangedCall> = ("PROJECT", |call| Cell::text(&call.project));
-/// Shown only if the way of a listed call would change.
-const WAY: Column<ChangedCall> = ("WAY", way_change);
+/// Shown only if the path of a listed call would change.
+const PATH: Column<ChangedCall> = ("PATH", path_change);
 const WIDE: &[Column<ChangedCall>] = &[
     ("RULE", |call| {
         change(call, |routing| vec![&routing.rule_name, &routing.rule_id])
@@ -123,8 +123,8 @@ fn render(report: &WhatIfResponse, output: &Output) -> String {
     if calls.iter().any(|call| !call.project.is_empty()) {
         columns.insert(1, PROJECT);
     }
-    if calls.iter().any(changes_way) {
-        columns.push(WAY);
+    if calls.iter().any(changes_path) {
+        columns.push(PATH);
     }
     let mut text = format!("{}\n{summary}", output.table(&columns, WIDE, calls));
     if *changed as usize != calls.len() {
@@ -147,15 +147,15 @@ fn change(call: &ChangedCall, fields: fn(&CallRouting) -> Vec<&str>) -> Cell {
     }
 }
 
-fn changes_way(call: &ChangedCall) -> bool {
-    call.changes.iter().any(|change| change == "way")
+fn changes_path(call: &ChangedCall) -> bool {
+    call.changes.iter().any(|change| change == "path")
 }
 
-/// Leaves out the hops that both ways begin with, so that the cell has room for the difference.
-fn way_change(call: &ChangedCall) -> Cell {
+/// Leaves out the hops that both paths begin with, so that the cell has room for the difference.
+fn path_change(call: &ChangedCall) -> Cell {
     let [before, after] = [&call.before, &call.after]
-        .map(|routing| routing.as_ref().map_or(&[][..], |routing| &routing.way));
-    if !changes_way(call) {
+        .map(|routing| routing.as_ref().map_or(&[][..], |routing| &routing.path));
+    if !changes_path(call) {
         return Cell::text(label(&[&targets(after)]));
     }
     let common = before
@@ -163,7 +163,7 @@ fn way_change(call: &ChangedCall) -> Cell {
         .zip(after)
         .take_while(|(one, other)| one == other)
         .count();
-    let [before, after] = [before, after].map(|way| targets(&way[common..]));
+    let [before, after] = [before, after].map(|path| targets(&path[common..]));
     Cell::text(&format!("{} → {}", label(&[&before]), label(&[&after])))
 }
 

@@ -17,8 +17,8 @@ const MAX_CELL_LEN: usize = 48;
 const MAX_LINE_WIDTH: usize = 120;
 /// No column is cut below this, which ids and phone numbers need.
 const MIN_CUT_WIDTH: usize = 16;
-/// Columns that are never cut to fit a line: codes that other commands take, and URLs and ways that differ only at their end.
-const WHOLE_COLUMNS: [&str; 5] = ["ID", "STATE", "REASON", "DESTINATION", "WAY"];
+/// Columns that are never cut to fit a line: codes that other commands take, and URLs and paths that differ only at their end.
+const WHOLE_COLUMNS: [&str; 5] = ["ID", "STATE", "REASON", "DESTINATION", "PATH"];
 /// Space between two columns.
 const GAP: &str = "  ";
 

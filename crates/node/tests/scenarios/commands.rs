@@ -1,6 +1,7 @@
 //! Every client command, as a user types it.
 
 mod accounts;
+mod call_paths;
 mod destinations;
 mod everyday;
 mod import;
@@ -9,7 +10,6 @@ mod route_sets;
 mod safeguards;
 mod targets;
 mod warnings;
-mod ways;
 
 use std::fs;
 use std::io::Read as _;

@@ -49,7 +49,7 @@ pub struct CallDetails {
     /// The transfers of the peer, oldest first.
     pub transfers: Vec<TransferRecord>,
     /// The steps from the rule that has matched the call to its present destination, oldest first.
-    pub way: Vec<RuleHop>,
+    pub path: Vec<RuleHop>,
     /// The outcome of the routing callback; `None` if the rule has none.
     pub route: Option<Box<RouteRecord>>,
     /// The failed requests and the skipped TwiML of the call's application.

@@ -60,7 +60,7 @@ export interface Call {
   route_set_id: string;
   attempts: CallStep[];
   transfers: CallStep[];
-  way: RuleHop[];
+  path: RuleHop[];
   attributes: Record<string, string>;
   sent_quality?: SentQuality;
   quality: QualitySample[];
@@ -224,7 +224,7 @@ export interface CallRouting {
   trunk_id: string;
   trunk_name: string;
   room_name: string;
-  way: RuleHop[];
+  path: RuleHop[];
 }
 
 export interface Explanation {
@@ -245,7 +245,7 @@ export interface Explanation {
   candidates_left_out: number;
   notices: Notice[];
   now?: CallRouting;
-  way: RuleHop[];
+  path: RuleHop[];
   links: RuleLink[];
 }
 

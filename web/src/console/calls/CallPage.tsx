@@ -6,13 +6,13 @@ import type {Call, CallTrace, Explanation} from "../api/messages";
 import {pollNow, useQuery} from "../api/query";
 import {inProject, isOtherProject, may} from "../api/session";
 import {afterPrefix} from "../catalog/destination";
+import {Hops} from "../paths/Hops";
 import {CallRecordings} from "../recordings/CallRecordings";
 import {link} from "../shell/location";
 import {Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {saveFile} from "../ui/files";
 import {Page} from "../ui/layout";
-import {Hops} from "../ways/Hops";
 import {ApplicationTimeline} from "./ApplicationTimeline";
 import {CallDetails} from "./CallDetails";
 import {CallState, partiesOf} from "./CallTable";
@@ -50,7 +50,7 @@ function Actions({call}: {call: Call}) {
             account: call.sip_account_id,
             source: withoutPort(call.source),
             at: call.started_at,
-            keys: call.way.map(({exit}) => afterPrefix(exit, "key-")).join(""),
+            keys: call.path.map(({exit}) => afterPrefix(exit, "key-")).join(""),
           })}
         >
           <FlaskConical size={16} />
@@ -100,9 +100,9 @@ function Panels({call}: {call: Call}) {
             {(data) => <Decision explanation={data} flaw={flawOf(call, data, trace.data)} />}
           </Loaded>
         </Card>
-        {call.way.length > 0 && (
-          <Card title="Way">
-            <Hops way={call.way} />
+        {call.path.length > 0 && (
+          <Card title="Path">
+            <Hops path={call.path} />
           </Card>
         )}
         <ConversationCard call={call} />

@@ -5,11 +5,11 @@ import type {CallRouting, Candidate, Explanation} from "../api/messages";
 import {inProject} from "../api/session";
 import {blameLabel, blameTone, hasFailed} from "../blame";
 import {ObjectLink} from "../catalog/ObjectLink";
+import {Hops} from "../paths/Hops";
+import {PathPicture} from "../paths/PathPicture";
 import {ProjectName} from "../projects/scope";
 import {link} from "../shell/location";
 import {Prose, capitalized, count} from "../ui/format";
-import {Hops} from "../ways/Hops";
-import {WayPicture} from "../ways/WayPicture";
 
 const VERDICTS: Record<string, [Tone, string]> = {
   enter: ["success", "Admitted"],
@@ -18,10 +18,10 @@ const VERDICTS: Record<string, [Tone, string]> = {
   challenge: ["primary", "Asked for credentials"],
 };
 
-export function describeRouting({verdict, room_name, trunk_name, trunk_id, way}: CallRouting) {
+export function describeRouting({verdict, room_name, trunk_name, trunk_id, path}: CallRouting) {
   const outcome = room_name ? `Room ${room_name}` : (VERDICTS[verdict]?.[1] ?? `Rejected (${verdict})`);
   const trunk = trunk_name || trunk_id;
-  const targets = way.map(({target}) => target.replace(":", " ")).join(", then ");
+  const targets = path.map(({target}) => target.replace(":", " ")).join(", then ");
   return [outcome, trunk && `over ${trunk}`, targets && `by way of ${targets}`].filter(Boolean).join(", ");
 }
 
@@ -139,15 +139,15 @@ export function Candidates({explanation}: {explanation: Explanation}) {
   );
 }
 
-/** The way so far, and the ways that the call can still take. */
-function Way({explanation: {way, links, project}}: {explanation: Explanation}) {
+/** The path so far, and the paths that the call can still take. */
+function CallPath({explanation: {path, links, project}}: {explanation: Explanation}) {
   return (
     <>
-      {way.length > 0 && <Hops way={way} project={project} />}
+      {path.length > 0 && <Hops path={path} project={project} />}
       {links.length > 0 && (
         <div>
           <h3 class="h6">Where the call can go from there</h3>
-          <WayPicture id={links[0].rule_id} name={links[0].rule_name} links={links} project={project} />
+          <PathPicture id={links[0].rule_id} name={links[0].rule_name} links={links} project={project} />
         </div>
       )}
     </>
@@ -156,7 +156,7 @@ function Way({explanation: {way, links, project}}: {explanation: Explanation}) {
 
 export const ExplanationView = ({explanation}: {explanation: Explanation}) => (
   <Decision explanation={explanation}>
-    <Way explanation={explanation} />
+    <CallPath explanation={explanation} />
     <Candidates explanation={explanation} />
   </Decision>
 );

@@ -5,6 +5,7 @@ import {admin, noteWrite, request} from "../api/client";
 import type {CatalogObject, TrunkHealth} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
+import {RulePath} from "../paths/PathPicture";
 import {PeriodPicker} from "../statistics/period";
 import {TrunkStats} from "../statistics/TrunkStats";
 import {Timeline} from "../history/Timeline";
@@ -16,7 +17,6 @@ import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {capitalized, count} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
-import {RuleWay} from "../ways/WayPicture";
 import {destinationOf} from "./destination";
 import {INBOUND_TRUNK, objectLink, type Kind} from "./kinds";
 import {loadLent} from "./lent";
@@ -152,7 +152,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
       actions={actions}
     >
       {object?.account && <Phones id={id} />}
-      {object?.dispatch_rule && <RuleWay rule={object.dispatch_rule} />}
+      {object?.dispatch_rule && <RulePath rule={object.dispatch_rule} />}
       {object?.route_set && <Targets routes={object.route_set.routes} />}
       {hasStats && kind === INBOUND_TRUNK && (
         <div class="halves">

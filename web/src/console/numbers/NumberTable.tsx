@@ -6,11 +6,11 @@ import {may} from "../api/session";
 import {DISPATCH_RULE, INBOUND_TRUNK} from "../catalog/kinds";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {ACCOUNTS_TRUNK} from "../catalog/objects";
+import {PathPicture, RuleDestinationView} from "../paths/PathPicture";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {count} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
-import {RuleDestinationView, WayPicture} from "../ways/WayPicture";
 
 /** A trunk's page shows this many, and links to the others. */
 const NUMBERS_OF_TRUNK = 5;
@@ -28,8 +28,8 @@ function Rule({rule, isFirstUse}: {rule: NumberRule; isFirstUse: boolean}) {
       )}
       {links.length > 0 && (
         <details class="mt-1" open={isFirstUse}>
-          <summary>The whole way</summary>
-          <WayPicture id={rule_id} name={rule_name} {...{links, has_more_links}} />
+          <summary>The whole path</summary>
+          <PathPicture id={rule_id} name={rule_name} {...{links, has_more_links}} />
         </details>
       )}
     </div>

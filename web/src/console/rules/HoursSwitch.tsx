@@ -7,7 +7,7 @@ import {Failure, toast} from "../ui/feedback";
 import {HOURS_CLOSED, HOURS_OPEN, HOURS_OVERRIDE, HOURS_TIME_ZONE} from "./exits";
 import {dateIn, isClosedOn, isKnownZone, withToday} from "./hours";
 
-/** The numbers among whose ways a card looks for its rule. */
+/** The numbers among whose paths a card looks for its rule. */
 const MAX_SEARCHED_NUMBERS = 50;
 
 interface Change {
@@ -80,7 +80,7 @@ export function HoursSwitch({rule}: {rule: Settings}) {
   );
 }
 
-/** The node tells the state only in the way of a number, so it is unknown for a rule that no listed number reaches. */
+/** The node tells the state only in the path of a number, so it is unknown for a rule that no listed number reaches. */
 function PresentState({rule}: {rule: Settings}) {
   const search = {search: rule.numbers?.[0], limit: MAX_SEARCHED_NUMBERS};
   const {data} = useQuery("slow", () => admin("ListNumbers", search), [rule]);

@@ -7,8 +7,8 @@ import type {Settings} from "../api/messages";
 import {DESTINATIONS, destinationOf, type DestinationKind} from "../catalog/destination";
 import type {Creation} from "../catalog/draft";
 import {OutboundField} from "../catalog/SettingField";
+import {targetNames} from "../paths/links";
 import {Choices} from "../ui/Choices";
-import {targetNames} from "../ways/links";
 import {useAccounts, useInboundRules, useKnownAgents} from "./choices";
 import {RING_ACCOUNTS, parseTarget, ringAccounts, trunkAttribute, withTarget} from "./exits";
 

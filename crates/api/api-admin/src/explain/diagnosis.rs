@@ -329,7 +329,7 @@ impl<'a> Diagnosis<'a> {
             .collect();
         // A callback, a weight or a later rule may have chosen another agent, or none.
         let spec = &self.rule?.spec;
-        let has_continued = !self.record.details.way.is_empty();
+        let has_continued = !self.record.details.path.is_empty();
         if spec.attributes.routing_policy().is_some() || spec.chooses_agent() || has_continued {
             agents = vec![self.record.details.agent.as_deref()?];
         }

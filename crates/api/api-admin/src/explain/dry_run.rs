@@ -11,8 +11,8 @@ use tandem_api_base::{ApiError, Outcome};
 use tandem_api_calls::call_to_wire::time;
 use tandem_api_calls::hidden_numbers::hides_numbers;
 use tandem_dispatch::{
-    Attempt, CallNumbers, CallTime, HiddenParty, Invite, PseudonymKey, RequestUris, Routed,
-    Routing, RuleLinks, Way, WayInput, asks_for_privacy, asserted_attributes, entry,
+    Attempt, CallNumbers, CallPath, CallPathInput, CallTime, HiddenParty, Invite, PseudonymKey,
+    RequestUris, Routed, Routing, RuleLinks, asks_for_privacy, asserted_attributes, entry,
     header_attributes, header_rules, residency, room_name,
 };
 use tandem_model::{Account, CallId, IdSuffix, PhoneNumber, ReasonCode, Residency, Revision};
@@ -20,7 +20,7 @@ use tandem_wire::admin as wire;
 
 use super::numbers::{reading_text, requested_user};
 use super::{ExplainService, from_wire, to_wire};
-use crate::ways_to_wire::first_links;
+use crate::call_paths_to_wire::first_links;
 
 /// The project that gets the call of a dry run.
 pub(super) struct Target {
@@ -160,13 +160,14 @@ impl ExplainService {
         let reading = reading_text(&call, &numbers);
         let call = numbers.of(&call);
         let at = request.at.map_or_else(tandem_telemetry::now, time);
-        let input = WayInput::from_keys(CallTime::At(at), from_wire::keys("keys", &request.keys)?);
+        let input =
+            CallPathInput::from_keys(CallTime::At(at), from_wire::keys("keys", &request.keys)?);
         let routed = routing.route(&call, &input, |_| request.authenticated);
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.cause.insert_str(0, &reading);
         answer.cause += project_text(target, &call, &routed);
-        if let Some(way) = routed.way().filter(|_| routed.reason().is_none()) {
-            answer.links = first_links(&mut RuleLinks::from_way(routing.catalog(), way), at);
+        if let Some(path) = routed.path().filter(|_| routed.reason().is_none()) {
+            answer.links = first_links(&mut RuleLinks::from_path(routing.catalog(), path), at);
         }
         answer.project = self.project_field(routing.catalog().project_id());
         answer.sip_account_id = call.account.map(ToString::to_string).unwrap_or_default();
@@ -321,8 +322,8 @@ fn add_participant(
         .collect();
     // The call may have kept the room of an earlier rule.
     let room = routed
-        .way()
-        .and_then(Way::room_rule)
+        .path()
+        .and_then(CallPath::room_rule)
         .and_then(|rule| room_name(rule, call, suffix).ok())
         .unwrap_or(entry.room);
     room.as_str().clone_into(&mut answer.room_name);

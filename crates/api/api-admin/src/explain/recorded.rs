@@ -189,7 +189,7 @@ impl ExplainService {
             authenticated,
             ..attempt(record, self.plane.vault())
         };
-        let routed = routing.retrace(&call, record.times.started, &record.details.way);
+        let routed = routing.retrace(&call, record.times.started, &record.details.path);
         let mut explained = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.considered = explained.considered;
         answer.candidates_left_out = explained.candidates_left_out;
@@ -265,7 +265,7 @@ fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
         revision: call.revision,
         notices: call.notices,
         route_callback: call.route_callback,
-        way: call.way,
+        path: call.path,
         ..wire::ExplainResponse::default()
     }
 }

@@ -3,7 +3,7 @@
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_control_plane::Vault;
-use tandem_dispatch::{Attempt, PinInput, Routed, Routing, Verdict, WayInput, merged_media};
+use tandem_dispatch::{Attempt, CallPathInput, PinInput, Routed, Routing, Verdict, merged_media};
 use tandem_model::{Auth, InboundTrunk, ReasonCode};
 use tandem_wire::admin as wire;
 
@@ -36,16 +36,16 @@ pub(super) fn changes(before: &wire::CallRouting, after: &wire::CallRouting) -> 
     let all = [
         ("outcome", before.verdict != after.verdict),
         ("trunk", before.trunk_id != after.trunk_id),
-        ("way", !steps(before).eq(steps(after))),
+        ("path", !steps(before).eq(steps(after))),
         ("room", before.room_name != after.room_name),
     ];
     let changed = all.into_iter().filter(|(_, differs)| *differs);
     changed.map(|(name, _)| name.to_owned()).collect()
 }
 
-/// The exits and targets of a way. A rule counts by its id, so that a new name changes nothing.
+/// The exits and targets of a path. A rule counts by its id, so that a new name changes nothing.
 fn steps(routing: &wire::CallRouting) -> impl Iterator<Item = [&str; 2]> {
-    routing.way.iter().map(|hop| {
+    routing.path.iter().map(|hop| {
         let target = if hop.next_rule_id.is_empty() {
             &hop.target
         } else {
@@ -72,7 +72,7 @@ impl ExplainService {
         let requested = recorded_request(record);
         let read_before = before.read_numbers(&call, &requested);
         let read_after = after.read_numbers(&call, &requested);
-        let input = WayInput::from_record(record.times.started, &record.details.way);
+        let input = CallPathInput::from_record(record.times.started, &record.details.path);
         let before = before.route(&read_before.of(&call), &input, |_| !has_failed);
         // Digests are not kept. The peer is assumed to have the credentials that it needs before the change.
         let known = before.trunk().map(|trunk| &trunk.spec.auth);
@@ -107,7 +107,7 @@ impl ExplainService {
             if let Some(reason) = rejection {
                 routing.verdict = reason.code().to_owned();
                 routing.room_name.clear();
-                routing.way.clear();
+                routing.path.clear();
             }
             routing
         };

@@ -5,13 +5,13 @@ use tandem_dispatch::explain::{Candidate, Explanation, FailedPredicate};
 use tandem_model::{Blame, ReasonCode};
 use tandem_wire::admin as wire;
 
-use crate::ways_to_wire::planned_hops;
+use crate::call_paths_to_wire::planned_hops;
 
 pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::ExplainResponse {
     let wire::CallRouting {
         trunk_id,
         rule_id,
-        way,
+        path,
         ..
     } = routing(routed);
     // The record of a live call without a valid room name has the matcher's verdict too.
@@ -37,7 +37,7 @@ pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::Ex
         remedy: explanation.remedy,
         trunk_id,
         rule_id,
-        way,
+        path,
         considered: explanation.candidates.into_iter().map(candidate).collect(),
         candidates_left_out: count(explanation.left_out),
         revision: routed.decision.revision.0,
@@ -61,7 +61,7 @@ pub(super) fn routing(routed: &Routed) -> wire::CallRouting {
         rule_id,
         rule_name,
         room_name: routed.room.clone().unwrap_or_default(),
-        way: planned_hops(routed),
+        path: planned_hops(routed),
     }
 }
 

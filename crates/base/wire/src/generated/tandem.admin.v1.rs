@@ -666,7 +666,7 @@ pub struct PolicyExpectation {
     /// "\*" stands for any text.
     #[prost(string, tag = "5")]
     pub room: ::prost::alloc::string::String,
-    /// The last target on the call's way, such as "rule:night" or "agent:support". A call that stays at its rule has that rule.
+    /// The last target on the call's path, such as "rule:night" or "agent:support". A call that stays at its rule has that rule.
     #[prost(string, tag = "6")]
     pub target: ::prost::alloc::string::String,
 }
@@ -753,519 +753,6 @@ pub struct ExportResponse {
     pub next_page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListNumbersRequest {
-    /// The size of a page: 1,000 by default, and at most 10,000. Pages are shorter if thousands of rules apply to each number.
-    #[prost(uint32, tag = "1")]
-    pub limit: u32,
-    /// `next_page_token` of the previous page.
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-    /// Only the numbers of this inbound trunk.
-    #[prost(string, tag = "3")]
-    pub trunk_id: ::prost::alloc::string::String,
-    /// Only the numbers that contain these digits, and the blocks that contain this number.
-    #[prost(string, tag = "4")]
-    pub search: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListNumbersResponse {
-    /// Ordered by number, and then by trunk. A number has one item for each trunk through which it can be called.
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<NumberRouting>,
-    /// Empty on the last page.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-/// The calls to one number through one trunk.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct NumberRouting {
-    /// A number; a prefix such as +1510555\*, or a range, for those of its numbers that have no item; or "\*" for all other numbers.
-    #[prost(string, tag = "1")]
-    pub number: ::prost::alloc::string::String,
-    /// Empty if no inbound trunk accepts the number. "accounts" if a rule takes the calls of the project's own phones to it.
-    #[prost(string, tag = "2")]
-    pub trunk_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub trunk_name: ::prost::alloc::string::String,
-    /// The rules that can take a call, in the order in which they are tried. At most 20, which always include the last one.
-    /// Empty if all calls are rejected.
-    #[prost(message, repeated, tag = "4")]
-    pub rules: ::prost::alloc::vec::Vec<NumberRule>,
-    /// The number of rules that are left out.
-    #[prost(uint32, tag = "5")]
-    pub omitted_rules: u32,
-    /// The reason code for a call that none of the rules takes, such as "no-rule" or "no-trunk". Empty if the last rule takes
-    /// all remaining calls.
-    #[prost(string, tag = "6")]
-    pub reason: ::prost::alloc::string::String,
-    /// Whether another project has the number, and routes its calls. The item then has neither rules nor a reason.
-    #[prost(bool, tag = "7")]
-    pub is_in_other_project: bool,
-}
-/// A rule that takes calls to a number.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct NumberRule {
-    /// "built-in:account" for the number of an account.
-    #[prost(string, tag = "1")]
-    pub rule_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub rule_name: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "3")]
-    pub destination: ::core::option::Option<RuleDestination>,
-    /// The calls that the rule is limited to, in words, such as "with PIN" or "from +15105550199". Empty for all calls.
-    #[prost(string, tag = "4")]
-    pub condition: ::prost::alloc::string::String,
-    /// The ways on from this rule, and from the rules that they lead to, each rule once and the nearest first. At most 64.
-    #[prost(message, repeated, tag = "5")]
-    pub links: ::prost::alloc::vec::Vec<RuleLink>,
-    /// Whether `links` leaves some out.
-    #[prost(bool, tag = "6")]
-    pub has_more_links: bool,
-}
-/// One step that calls can take from a rule to a target.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RuleLink {
-    #[prost(string, tag = "1")]
-    pub rule_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub rule_name: ::prost::alloc::string::String,
-    /// As in RuleHop, but never "callback".
-    #[prost(string, tag = "3")]
-    pub exit: ::prost::alloc::string::String,
-    /// The calls that take it, in words, such as "key 1", "after 1m" or "outside Mo-Fr 09:00-17:00 (Europe/Berlin)".
-    #[prost(string, tag = "4")]
-    pub condition: ::prost::alloc::string::String,
-    /// The rule at which they continue. Both are empty for other targets.
-    #[prost(string, tag = "5")]
-    pub next_rule_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub next_rule_name: ::prost::alloc::string::String,
-    /// The destination of that rule, or else the target itself.
-    #[prost(message, optional, tag = "7")]
-    pub destination: ::core::option::Option<RuleDestination>,
-    /// Whether the exit is "closed", and the rule is closed at the time of the request.
-    #[prost(bool, tag = "8")]
-    pub is_closed_now: bool,
-}
-/// Whom the callers of a rule reach. It follows from the rule's attributes and agents.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RuleDestination {
-    /// "agent", "bot", "twiml", "menu", "phone", "number", "rule", "room" or "rejection".
-    #[prost(string, tag = "1")]
-    pub kind: ::prost::alloc::string::String,
-    /// The agents, the URL without its tokens, the prompt, the accounts, the number, the rule, the room or the SIP status.
-    #[prost(string, tag = "2")]
-    pub target: ::prost::alloc::string::String,
-    /// The routing callback, which may choose another destination for each call. Empty without one.
-    #[prost(string, tag = "3")]
-    pub callback_url: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetCarrierSettingsRequest {
-    /// An inbound trunk. Empty for the settings that all trunks share.
-    #[prost(string, tag = "1")]
-    pub trunk_id: ::prost::alloc::string::String,
-}
-/// The settings that a carrier needs to send calls. They cover the ready gateways in the regions of the trunk and of its project.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CarrierSettings {
-    /// Domains first, then floating addresses, then the addresses of single gateways.
-    #[prost(message, repeated, tag = "1")]
-    pub uris: ::prost::alloc::vec::Vec<CarrierUri>,
-    /// The addresses from which SIP and RTP come, for the carrier's firewall.
-    #[prost(string, repeated, tag = "2")]
-    pub source_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The UDP ports of RTP, such as "10000-20000". Several if the gateways differ.
-    #[prost(string, repeated, tag = "3")]
-    pub rtp_ports: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The trunk's username for digest authentication. Empty without one.
-    #[prost(string, tag = "4")]
-    pub username: ::prost::alloc::string::String,
-    /// Reasons why a carrier may not reach these addresses, each with its remedy.
-    #[prost(string, repeated, tag = "5")]
-    pub notes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// An address to which a carrier sends calls.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CarrierUri {
-    /// Such as "sip:sip.example.com:5061;transport=tls".
-    #[prost(string, tag = "1")]
-    pub uri: ::prost::alloc::string::String,
-    /// "UDP", "TCP" or "TLS".
-    #[prost(string, tag = "2")]
-    pub transport: ::prost::alloc::string::String,
-    /// "domain", "floating" or "gateway".
-    #[prost(string, tag = "3")]
-    pub kind: ::prost::alloc::string::String,
-}
-/// One step that a call has taken from a rule to a target.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RuleHop {
-    /// Absent in a dry run.
-    #[prost(message, optional, tag = "1")]
-    pub time: ::core::option::Option<crate::well_known::Timestamp>,
-    /// The rule that the call has left.
-    #[prost(string, tag = "2")]
-    pub rule_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub rule_name: ::prost::alloc::string::String,
-    /// Why it has left: "closed", "forward", "key-1" and so on, "otherwise" (silence or a wrong key), "unanswered", "wait",
-    /// "callback" or "twiml".
-    #[prost(string, tag = "4")]
-    pub exit: ::prost::alloc::string::String,
-    /// Such as "rule:night", "agent:support", "account:ann" or "room:lobby". "number" stands for any phone number.
-    #[prost(string, tag = "5")]
-    pub target: ::prost::alloc::string::String,
-    /// The rule that the target names. Empty for other targets.
-    #[prost(string, tag = "6")]
-    pub next_rule_id: ::prost::alloc::string::String,
-    /// The exit in words, such as "the caller pressed 1".
-    #[prost(string, tag = "7")]
-    pub cause: ::prost::alloc::string::String,
-}
-/// Names a recorded call, or describes an inbound call for a dry run.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ExplainRequest {
-    /// The calling number or user.
-    #[prost(string, tag = "1")]
-    pub from: ::prost::alloc::string::String,
-    /// The called number or user.
-    #[prost(string, tag = "2")]
-    pub to: ::prost::alloc::string::String,
-    /// The source address of the call.
-    #[prost(string, tag = "3")]
-    pub source: ::prost::alloc::string::String,
-    #[prost(btree_map = "string, string", tag = "4")]
-    pub headers: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// The PIN that the caller dials. If absent, the dry run stops where a PIN is required.
-    #[prost(string, optional, tag = "5")]
-    pub pin: ::core::option::Option<::prost::alloc::string::String>,
-    /// Assumes that the caller has sent the trunk's credentials.
-    #[prost(bool, tag = "6")]
-    pub authenticated: bool,
-    /// The id or the Call-ID of a call at any node, in place of all other fields.
-    #[prost(string, tag = "7")]
-    pub call_id: ::prost::alloc::string::String,
-    /// The revision for the dry run. The latest one if absent.
-    #[prost(uint64, optional, tag = "8")]
-    pub revision: ::core::option::Option<u64>,
-    /// Changes that the dry run assumes.
-    #[prost(message, optional, tag = "9")]
-    pub draft: ::core::option::Option<Draft>,
-    /// The id, user or number of the SIP account that calls, in place of `from`.
-    #[prost(string, tag = "10")]
-    pub account: ::prost::alloc::string::String,
-    /// The Request-URI or its user part, if that differs from `to`. It is the called number where `to` matches nothing.
-    #[prost(string, tag = "85")]
-    pub request_uri: ::prost::alloc::string::String,
-    /// The time of the call, for opening hours. Now if absent.
-    #[prost(message, optional, tag = "86")]
-    pub at: ::core::option::Option<crate::well_known::Timestamp>,
-    /// The keys that the caller presses, one for each menu. The dry run stops at the menu after the last one.
-    #[prost(string, tag = "87")]
-    pub keys: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ExplainInviteRequest {
-    /// The id of an outbound trunk.
-    #[prost(string, tag = "1")]
-    pub trunk_id: ::prost::alloc::string::String,
-    /// The called number.
-    #[prost(string, tag = "2")]
-    pub to: ::prost::alloc::string::String,
-    /// The calling number. Empty for the trunk's first number.
-    #[prost(string, tag = "3")]
-    pub from: ::prost::alloc::string::String,
-    /// Whether the caller withholds the number.
-    #[prost(bool, tag = "4")]
-    pub is_withheld: bool,
-    /// The number of a caller whose call is forwarded. Empty for a call that begins here.
-    #[prost(string, tag = "5")]
-    pub forwarded_from: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ExplainInviteResponse {
-    #[prost(string, tag = "1")]
-    pub request_uri: ::prost::alloc::string::String,
-    /// The host and optional port that would receive the INVITE.
-    #[prost(string, tag = "2")]
-    pub next_hop: ::prost::alloc::string::String,
-    /// From, To, and the fields that the trunk's profile adds. "gateway.invalid" stands for the host of the gateway.
-    #[prost(message, repeated, tag = "3")]
-    pub fields: ::prost::alloc::vec::Vec<InviteField>,
-    /// How keys would be sent: "rfc4733", "info" or "tones".
-    #[prost(string, tag = "4")]
-    pub dtmf_method: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct InviteField {
-    #[prost(string, tag = "1")]
-    pub name: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub value: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ExplainResponse {
-    /// "enter", "ask-pin", "challenge", or the reason code of the rejection. "place" for an outbound call.
-    #[prost(string, tag = "1")]
-    pub verdict: ::prost::alloc::string::String,
-    /// The final SIP status. 0 if a recorded call has none.
-    #[prost(uint32, tag = "2")]
-    pub status: u32,
-    /// The outcome in words, with the values that decided it.
-    #[prost(string, tag = "3")]
-    pub cause: ::prost::alloc::string::String,
-    /// The steps that let a failed call succeed.
-    #[prost(string, tag = "4")]
-    pub remedy: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub trunk_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub rule_id: ::prost::alloc::string::String,
-    /// The room. Random suffixes differ for each call.
-    #[prost(string, tag = "7")]
-    pub room_name: ::prost::alloc::string::String,
-    #[prost(string, tag = "8")]
-    pub participant_identity: ::prost::alloc::string::String,
-    /// Only for a dry run.
-    #[prost(btree_map = "string, string", tag = "9")]
-    pub attributes: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// Up to 32 trunks, then up to 32 rules; of each kind the chosen one first, then the nearest misses.
-    #[prost(message, repeated, tag = "10")]
-    pub considered: ::prost::alloc::vec::Vec<Candidate>,
-    /// The revision that decided.
-    #[prost(uint64, tag = "11")]
-    pub revision: u64,
-    /// The number of trunks and rules that `considered` leaves out.
-    #[prost(uint32, tag = "12")]
-    pub candidates_left_out: u32,
-    /// The reason code of the rejection, or of the end of a recorded call.
-    #[prost(string, tag = "13")]
-    pub reason: ::prost::alloc::string::String,
-    /// The party to blame for the call's failure, and the reason code of that failure, as in Call.
-    #[prost(string, tag = "40")]
-    pub blame: ::prost::alloc::string::String,
-    #[prost(string, tag = "41")]
-    pub failure: ::prost::alloc::string::String,
-    /// Empty for a dry run.
-    #[prost(string, tag = "14")]
-    pub call_id: ::prost::alloc::string::String,
-    #[prost(message, repeated, tag = "15")]
-    pub notices: ::prost::alloc::vec::Vec<Notice>,
-    /// The routing that a recorded call would get at the latest revision, if it differs.
-    #[prost(message, optional, tag = "16")]
-    pub now: ::core::option::Option<CallRouting>,
-    /// The SIP account of the phone that calls or is called.
-    #[prost(string, tag = "17")]
-    pub sip_account_id: ::prost::alloc::string::String,
-    /// The regions that the trunk and the rule bind the call to. Empty for all. Only for a dry run.
-    #[prost(string, repeated, tag = "18")]
-    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Only for a recorded call whose rule has a routing callback.
-    #[prost(message, optional, tag = "19")]
-    pub route_callback: ::core::option::Option<RouteCallback>,
-    /// The id of the project that gets the call, or "default". Empty in a cluster without projects.
-    #[prost(string, tag = "20")]
-    pub project: ::prost::alloc::string::String,
-    /// The steps from the rule `rule_id` on. The room and the attributes are those at the end of the way.
-    #[prost(message, repeated, tag = "42")]
-    pub way: ::prost::alloc::vec::Vec<RuleHop>,
-    /// The steps that the call can still take from there, as in NumberRule. Only for a dry run.
-    #[prost(message, repeated, tag = "43")]
-    pub links: ::prost::alloc::vec::Vec<RuleLink>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Candidate {
-    /// "trunk" or "rule".
-    #[prost(string, tag = "1")]
-    pub kind: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub id: ::prost::alloc::string::String,
-    /// "chosen", "outranked", "on-the-way" for a rule at which the call continues, or the code of the first failed predicate.
-    #[prost(string, tag = "3")]
-    pub outcome: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub name: ::prost::alloc::string::String,
-    /// Every predicate that the call fails.
-    #[prost(message, repeated, tag = "5")]
-    pub failed: ::prost::alloc::vec::Vec<FailedPredicate>,
-    /// The texts of all failed predicates, or why the chosen candidate ranks higher.
-    #[prost(string, tag = "6")]
-    pub detail: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct FailedPredicate {
-    /// "other-number", "caller-not-allowed", "source-not-allowed", "other-trunk", "trunk-required", "other-pin", "idle",
-    /// "target-only" or "outbound".
-    #[prost(string, tag = "1")]
-    pub code: ::prost::alloc::string::String,
-    /// The field of the trunk or rule, such as "allowed_addresses".
-    #[prost(string, tag = "2")]
-    pub field: ::prost::alloc::string::String,
-    /// Up to 5 values of the field, the nearest first. Empty for a PIN.
-    #[prost(string, repeated, tag = "3")]
-    pub expected: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The call's value. Empty for a PIN.
-    #[prost(string, tag = "4")]
-    pub actual: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub text: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub remedy: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Notice {
-    /// A reason code of the catalogue, such as "foreign-media".
-    #[prost(string, tag = "1")]
-    pub reason: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub cause: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub remedy: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct CallRouting {
-    /// As in ExplainResponse.
-    #[prost(string, tag = "1")]
-    pub verdict: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub trunk_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub trunk_name: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub rule_id: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub rule_name: ::prost::alloc::string::String,
-    /// With "\*" in place of a random suffix.
-    #[prost(string, tag = "6")]
-    pub room_name: ::prost::alloc::string::String,
-    /// As in ExplainResponse.
-    #[prost(message, repeated, tag = "7")]
-    pub way: ::prost::alloc::vec::Vec<RuleHop>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct WhatIfRequest {
-    #[prost(message, optional, tag = "1")]
-    pub draft: ::core::option::Option<Draft>,
-    /// Leaves out calls that began earlier.
-    #[prost(message, optional, tag = "2")]
-    pub since: ::core::option::Option<crate::well_known::Timestamp>,
-    /// The maximum number of listed calls; 0 means 100, and at most 10,000. All calls are counted.
-    #[prost(uint32, tag = "3")]
-    pub limit: u32,
-    /// The revision that the draft is applied to and compared with. The latest one if absent.
-    #[prost(uint64, optional, tag = "4")]
-    pub revision: ::core::option::Option<u64>,
-    /// Also replays the calls of the other projects, which a change of a lent trunk affects. Always on for an admin who acts in
-    /// the default project, and rejected for everybody else.
-    #[prost(bool, tag = "5")]
-    pub all_projects: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct WhatIfResponse {
-    #[prost(uint64, tag = "1")]
-    pub revision: u64,
-    /// The number of replayed calls.
-    #[prost(uint32, tag = "2")]
-    pub replayed: u32,
-    /// The number of calls whose outcome, trunk, way or room would change.
-    #[prost(uint32, tag = "3")]
-    pub changed: u32,
-    /// These calls, the latest first.
-    #[prost(message, repeated, tag = "4")]
-    pub calls: ::prost::alloc::vec::Vec<ChangedCall>,
-    /// The number of nodes whose calls are missing.
-    #[prost(uint32, tag = "5")]
-    pub unreachable_nodes: u32,
-    /// Why stored calls are missing, such as a database that does not answer. Empty if none are.
-    #[prost(string, repeated, tag = "6")]
-    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ChangedCall {
-    #[prost(string, tag = "1")]
-    pub call_id: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "2")]
-    pub node_id: u64,
-    #[prost(message, optional, tag = "3")]
-    pub started_at: ::core::option::Option<crate::well_known::Timestamp>,
-    #[prost(string, tag = "4")]
-    pub from: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub to: ::prost::alloc::string::String,
-    #[prost(string, tag = "6")]
-    pub source: ::prost::alloc::string::String,
-    /// One or more of "outcome", "trunk", "way" and "room".
-    #[prost(string, repeated, tag = "7")]
-    pub changes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Without the draft.
-    #[prost(message, optional, tag = "8")]
-    pub before: ::core::option::Option<CallRouting>,
-    #[prost(message, optional, tag = "9")]
-    pub after: ::core::option::Option<CallRouting>,
-    /// The id of the project that has the call's record. Empty for the default project.
-    #[prost(string, tag = "10")]
-    pub project: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RunPolicyTestsRequest {
-    /// At most 1,000. Without any, the required tests run.
-    #[prost(message, repeated, tag = "1")]
-    pub tests: ::prost::alloc::vec::Vec<PolicyTest>,
-    /// Changes that the tests assume.
-    #[prost(message, optional, tag = "2")]
-    pub draft: ::core::option::Option<Draft>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RunPolicyTestsResponse {
-    #[prost(uint64, tag = "1")]
-    pub revision: u64,
-    /// In the order of the tests.
-    #[prost(message, repeated, tag = "2")]
-    pub results: ::prost::alloc::vec::Vec<PolicyTestResult>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PolicyTestResult {
-    #[prost(message, optional, tag = "1")]
-    pub test: ::core::option::Option<PolicyTest>,
-    #[prost(bool, tag = "2")]
-    pub passed: bool,
-    /// Each unmet expectation, with the actual value.
-    #[prost(string, repeated, tag = "3")]
-    pub failures: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(message, optional, tag = "4")]
-    pub actual: ::core::option::Option<CallRouting>,
-    /// As in ExplainResponse, for the first 32 failed tests.
-    #[prost(string, tag = "5")]
-    pub cause: ::prost::alloc::string::String,
-}
-/// The request of a call to the routing callback of its rule.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct RouteCallback {
-    /// "answered" or "refused". "unanswered" while the call waits, and if it has ended meanwhile. After "late", "unreachable",
-    /// "error-status", "forbidden", "too-large", "bad-answer", "busy" and "flood", the call has followed its rule.
-    #[prost(string, tag = "1")]
-    pub outcome: ::prost::alloc::string::String,
-    /// Up to 32 fields of the answer, such as "room_name" and "attributes.customer". PINs, metadata and tokens read "\*\*\*".
-    #[prost(btree_map = "string, string", tag = "2")]
-    pub answer: ::prost::alloc::collections::BTreeMap<
-        ::prost::alloc::string::String,
-        ::prost::alloc::string::String,
-    >,
-    /// Why the call has followed its rule.
-    #[prost(string, tag = "3")]
-    pub fault: ::prost::alloc::string::String,
-    /// The time for which the call has waited.
-    #[prost(double, tag = "4")]
-    pub duration_seconds: f64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchCallsRequest {
     /// `resume_token` of the last response that the client has handled, from any node. Empty to begin now.
     #[prost(string, tag = "1")]
@@ -1306,6 +793,31 @@ pub struct ReadCallEventsRequest {
     /// The first event to return. Absent to ask only for the position of the next event.
     #[prost(message, optional, tag = "1")]
     pub start: ::core::option::Option<CallEventPosition>,
+}
+/// One step that a call has taken from a rule to a target.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleHop {
+    /// Absent in a dry run.
+    #[prost(message, optional, tag = "1")]
+    pub time: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The rule that the call has left.
+    #[prost(string, tag = "2")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub rule_name: ::prost::alloc::string::String,
+    /// Why it has left: "closed", "forward", "key-1" and so on, "otherwise" (silence or a wrong key), "unanswered", "wait",
+    /// "callback" or "twiml".
+    #[prost(string, tag = "4")]
+    pub exit: ::prost::alloc::string::String,
+    /// Such as "rule:night", "agent:support", "account:ann" or "room:lobby". "number" stands for any phone number.
+    #[prost(string, tag = "5")]
+    pub target: ::prost::alloc::string::String,
+    /// The rule that the target names. Empty for other targets.
+    #[prost(string, tag = "6")]
+    pub next_rule_id: ::prost::alloc::string::String,
+    /// The exit in words, such as "the caller pressed 1".
+    #[prost(string, tag = "7")]
+    pub cause: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RotateAuthorityRequest {}
@@ -1457,6 +969,494 @@ pub struct PublicPort {
     /// The address that clients get for this port, if it has its own setting.
     #[prost(string, tag = "5")]
     pub advertised_ip: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListNumbersRequest {
+    /// The size of a page: 1,000 by default, and at most 10,000. Pages are shorter if thousands of rules apply to each number.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Only the numbers of this inbound trunk.
+    #[prost(string, tag = "3")]
+    pub trunk_id: ::prost::alloc::string::String,
+    /// Only the numbers that contain these digits, and the blocks that contain this number.
+    #[prost(string, tag = "4")]
+    pub search: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListNumbersResponse {
+    /// Ordered by number, and then by trunk. A number has one item for each trunk through which it can be called.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<NumberRouting>,
+    /// Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// The calls to one number through one trunk.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NumberRouting {
+    /// A number; a prefix such as +1510555\*, or a range, for those of its numbers that have no item; or "\*" for all other numbers.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+    /// Empty if no inbound trunk accepts the number. "accounts" if a rule takes the calls of the project's own phones to it.
+    #[prost(string, tag = "2")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub trunk_name: ::prost::alloc::string::String,
+    /// The rules that can take a call, in the order in which they are tried. At most 20, which always include the last one.
+    /// Empty if all calls are rejected.
+    #[prost(message, repeated, tag = "4")]
+    pub rules: ::prost::alloc::vec::Vec<NumberRule>,
+    /// The number of rules that are left out.
+    #[prost(uint32, tag = "5")]
+    pub omitted_rules: u32,
+    /// The reason code for a call that none of the rules takes, such as "no-rule" or "no-trunk". Empty if the last rule takes
+    /// all remaining calls.
+    #[prost(string, tag = "6")]
+    pub reason: ::prost::alloc::string::String,
+    /// Whether another project has the number, and routes its calls. The item then has neither rules nor a reason.
+    #[prost(bool, tag = "7")]
+    pub is_in_other_project: bool,
+}
+/// A rule that takes calls to a number.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NumberRule {
+    /// "built-in:account" for the number of an account.
+    #[prost(string, tag = "1")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub rule_name: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub destination: ::core::option::Option<RuleDestination>,
+    /// The calls that the rule is limited to, in words, such as "with PIN" or "from +15105550199". Empty for all calls.
+    #[prost(string, tag = "4")]
+    pub condition: ::prost::alloc::string::String,
+    /// The paths from this rule, and from the rules that they lead to, each rule once and the nearest first. At most 64.
+    #[prost(message, repeated, tag = "5")]
+    pub links: ::prost::alloc::vec::Vec<RuleLink>,
+    /// Whether `links` leaves some out.
+    #[prost(bool, tag = "6")]
+    pub has_more_links: bool,
+}
+/// One step that calls can take from a rule to a target.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleLink {
+    #[prost(string, tag = "1")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub rule_name: ::prost::alloc::string::String,
+    /// As in RuleHop, but never "callback".
+    #[prost(string, tag = "3")]
+    pub exit: ::prost::alloc::string::String,
+    /// The calls that take it, in words, such as "key 1", "after 1m" or "outside Mo-Fr 09:00-17:00 (Europe/Berlin)".
+    #[prost(string, tag = "4")]
+    pub condition: ::prost::alloc::string::String,
+    /// The rule at which they continue. Both are empty for other targets.
+    #[prost(string, tag = "5")]
+    pub next_rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub next_rule_name: ::prost::alloc::string::String,
+    /// The destination of that rule, or else the target itself.
+    #[prost(message, optional, tag = "7")]
+    pub destination: ::core::option::Option<RuleDestination>,
+    /// Whether the exit is "closed", and the rule is closed at the time of the request.
+    #[prost(bool, tag = "8")]
+    pub is_closed_now: bool,
+}
+/// Whom the callers of a rule reach. It follows from the rule's attributes and agents.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleDestination {
+    /// "agent", "bot", "twiml", "menu", "phone", "number", "rule", "room" or "rejection".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// The agents, the URL without its tokens, the prompt, the accounts, the number, the rule, the room or the SIP status.
+    #[prost(string, tag = "2")]
+    pub target: ::prost::alloc::string::String,
+    /// The routing callback, which may choose another destination for each call. Empty without one.
+    #[prost(string, tag = "3")]
+    pub callback_url: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCarrierSettingsRequest {
+    /// An inbound trunk. Empty for the settings that all trunks share.
+    #[prost(string, tag = "1")]
+    pub trunk_id: ::prost::alloc::string::String,
+}
+/// The settings that a carrier needs to send calls. They cover the ready gateways in the regions of the trunk and of its project.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CarrierSettings {
+    /// Domains first, then floating addresses, then the addresses of single gateways.
+    #[prost(message, repeated, tag = "1")]
+    pub uris: ::prost::alloc::vec::Vec<CarrierUri>,
+    /// The addresses from which SIP and RTP come, for the carrier's firewall.
+    #[prost(string, repeated, tag = "2")]
+    pub source_ips: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The UDP ports of RTP, such as "10000-20000". Several if the gateways differ.
+    #[prost(string, repeated, tag = "3")]
+    pub rtp_ports: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The trunk's username for digest authentication. Empty without one.
+    #[prost(string, tag = "4")]
+    pub username: ::prost::alloc::string::String,
+    /// Reasons why a carrier may not reach these addresses, each with its remedy.
+    #[prost(string, repeated, tag = "5")]
+    pub notes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// An address to which a carrier sends calls.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CarrierUri {
+    /// Such as "sip:sip.example.com:5061;transport=tls".
+    #[prost(string, tag = "1")]
+    pub uri: ::prost::alloc::string::String,
+    /// "UDP", "TCP" or "TLS".
+    #[prost(string, tag = "2")]
+    pub transport: ::prost::alloc::string::String,
+    /// "domain", "floating" or "gateway".
+    #[prost(string, tag = "3")]
+    pub kind: ::prost::alloc::string::String,
+}
+/// Names a recorded call, or describes an inbound call for a dry run.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExplainRequest {
+    /// The calling number or user.
+    #[prost(string, tag = "1")]
+    pub from: ::prost::alloc::string::String,
+    /// The called number or user.
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+    /// The source address of the call.
+    #[prost(string, tag = "3")]
+    pub source: ::prost::alloc::string::String,
+    #[prost(btree_map = "string, string", tag = "4")]
+    pub headers: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// The PIN that the caller dials. If absent, the dry run stops where a PIN is required.
+    #[prost(string, optional, tag = "5")]
+    pub pin: ::core::option::Option<::prost::alloc::string::String>,
+    /// Assumes that the caller has sent the trunk's credentials.
+    #[prost(bool, tag = "6")]
+    pub authenticated: bool,
+    /// The id or the Call-ID of a call at any node, in place of all other fields.
+    #[prost(string, tag = "7")]
+    pub call_id: ::prost::alloc::string::String,
+    /// The revision for the dry run. The latest one if absent.
+    #[prost(uint64, optional, tag = "8")]
+    pub revision: ::core::option::Option<u64>,
+    /// Changes that the dry run assumes.
+    #[prost(message, optional, tag = "9")]
+    pub draft: ::core::option::Option<Draft>,
+    /// The id, user or number of the SIP account that calls, in place of `from`.
+    #[prost(string, tag = "10")]
+    pub account: ::prost::alloc::string::String,
+    /// The Request-URI or its user part, if that differs from `to`. It is the called number where `to` matches nothing.
+    #[prost(string, tag = "85")]
+    pub request_uri: ::prost::alloc::string::String,
+    /// The time of the call, for opening hours. Now if absent.
+    #[prost(message, optional, tag = "86")]
+    pub at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The keys that the caller presses, one for each menu. The dry run stops at the menu after the last one.
+    #[prost(string, tag = "87")]
+    pub keys: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExplainInviteRequest {
+    /// The id of an outbound trunk.
+    #[prost(string, tag = "1")]
+    pub trunk_id: ::prost::alloc::string::String,
+    /// The called number.
+    #[prost(string, tag = "2")]
+    pub to: ::prost::alloc::string::String,
+    /// The calling number. Empty for the trunk's first number.
+    #[prost(string, tag = "3")]
+    pub from: ::prost::alloc::string::String,
+    /// Whether the caller withholds the number.
+    #[prost(bool, tag = "4")]
+    pub is_withheld: bool,
+    /// The number of a caller whose call is forwarded. Empty for a call that begins here.
+    #[prost(string, tag = "5")]
+    pub forwarded_from: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExplainInviteResponse {
+    #[prost(string, tag = "1")]
+    pub request_uri: ::prost::alloc::string::String,
+    /// The host and optional port that would receive the INVITE.
+    #[prost(string, tag = "2")]
+    pub next_hop: ::prost::alloc::string::String,
+    /// From, To, and the fields that the trunk's profile adds. "gateway.invalid" stands for the host of the gateway.
+    #[prost(message, repeated, tag = "3")]
+    pub fields: ::prost::alloc::vec::Vec<InviteField>,
+    /// How keys would be sent: "rfc4733", "info" or "tones".
+    #[prost(string, tag = "4")]
+    pub dtmf_method: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct InviteField {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub value: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExplainResponse {
+    /// "enter", "ask-pin", "challenge", or the reason code of the rejection. "place" for an outbound call.
+    #[prost(string, tag = "1")]
+    pub verdict: ::prost::alloc::string::String,
+    /// The final SIP status. 0 if a recorded call has none.
+    #[prost(uint32, tag = "2")]
+    pub status: u32,
+    /// The outcome in words, with the values that decided it.
+    #[prost(string, tag = "3")]
+    pub cause: ::prost::alloc::string::String,
+    /// The steps that let a failed call succeed.
+    #[prost(string, tag = "4")]
+    pub remedy: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub rule_id: ::prost::alloc::string::String,
+    /// The room. Random suffixes differ for each call.
+    #[prost(string, tag = "7")]
+    pub room_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "8")]
+    pub participant_identity: ::prost::alloc::string::String,
+    /// Only for a dry run.
+    #[prost(btree_map = "string, string", tag = "9")]
+    pub attributes: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Up to 32 trunks, then up to 32 rules; of each kind the chosen one first, then the nearest misses.
+    #[prost(message, repeated, tag = "10")]
+    pub considered: ::prost::alloc::vec::Vec<Candidate>,
+    /// The revision that decided.
+    #[prost(uint64, tag = "11")]
+    pub revision: u64,
+    /// The number of trunks and rules that `considered` leaves out.
+    #[prost(uint32, tag = "12")]
+    pub candidates_left_out: u32,
+    /// The reason code of the rejection, or of the end of a recorded call.
+    #[prost(string, tag = "13")]
+    pub reason: ::prost::alloc::string::String,
+    /// The party to blame for the call's failure, and the reason code of that failure, as in Call.
+    #[prost(string, tag = "40")]
+    pub blame: ::prost::alloc::string::String,
+    #[prost(string, tag = "41")]
+    pub failure: ::prost::alloc::string::String,
+    /// Empty for a dry run.
+    #[prost(string, tag = "14")]
+    pub call_id: ::prost::alloc::string::String,
+    #[prost(message, repeated, tag = "15")]
+    pub notices: ::prost::alloc::vec::Vec<Notice>,
+    /// The routing that a recorded call would get at the latest revision, if it differs.
+    #[prost(message, optional, tag = "16")]
+    pub now: ::core::option::Option<CallRouting>,
+    /// The SIP account of the phone that calls or is called.
+    #[prost(string, tag = "17")]
+    pub sip_account_id: ::prost::alloc::string::String,
+    /// The regions that the trunk and the rule bind the call to. Empty for all. Only for a dry run.
+    #[prost(string, repeated, tag = "18")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only for a recorded call whose rule has a routing callback.
+    #[prost(message, optional, tag = "19")]
+    pub route_callback: ::core::option::Option<RouteCallback>,
+    /// The id of the project that gets the call, or "default". Empty in a cluster without projects.
+    #[prost(string, tag = "20")]
+    pub project: ::prost::alloc::string::String,
+    /// The steps from the rule `rule_id` on. The room and the attributes are those at the end of the path.
+    #[prost(message, repeated, tag = "42")]
+    pub path: ::prost::alloc::vec::Vec<RuleHop>,
+    /// The steps that the call can still take from there, as in NumberRule. Only for a dry run.
+    #[prost(message, repeated, tag = "43")]
+    pub links: ::prost::alloc::vec::Vec<RuleLink>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Candidate {
+    /// "trunk" or "rule".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    /// "chosen", "outranked", "on-the-path" for a rule at which the call continues, or the code of the first failed predicate.
+    #[prost(string, tag = "3")]
+    pub outcome: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    /// Every predicate that the call fails.
+    #[prost(message, repeated, tag = "5")]
+    pub failed: ::prost::alloc::vec::Vec<FailedPredicate>,
+    /// The texts of all failed predicates, or why the chosen candidate ranks higher.
+    #[prost(string, tag = "6")]
+    pub detail: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FailedPredicate {
+    /// "other-number", "caller-not-allowed", "source-not-allowed", "other-trunk", "trunk-required", "other-pin", "idle",
+    /// "target-only" or "outbound".
+    #[prost(string, tag = "1")]
+    pub code: ::prost::alloc::string::String,
+    /// The field of the trunk or rule, such as "allowed_addresses".
+    #[prost(string, tag = "2")]
+    pub field: ::prost::alloc::string::String,
+    /// Up to 5 values of the field, the nearest first. Empty for a PIN.
+    #[prost(string, repeated, tag = "3")]
+    pub expected: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The call's value. Empty for a PIN.
+    #[prost(string, tag = "4")]
+    pub actual: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub text: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub remedy: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Notice {
+    /// A reason code of the catalogue, such as "foreign-media".
+    #[prost(string, tag = "1")]
+    pub reason: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub cause: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub remedy: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CallRouting {
+    /// As in ExplainResponse.
+    #[prost(string, tag = "1")]
+    pub verdict: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub trunk_name: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub rule_name: ::prost::alloc::string::String,
+    /// With "\*" in place of a random suffix.
+    #[prost(string, tag = "6")]
+    pub room_name: ::prost::alloc::string::String,
+    /// As in ExplainResponse.
+    #[prost(message, repeated, tag = "7")]
+    pub path: ::prost::alloc::vec::Vec<RuleHop>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WhatIfRequest {
+    #[prost(message, optional, tag = "1")]
+    pub draft: ::core::option::Option<Draft>,
+    /// Leaves out calls that began earlier.
+    #[prost(message, optional, tag = "2")]
+    pub since: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The maximum number of listed calls; 0 means 100, and at most 10,000. All calls are counted.
+    #[prost(uint32, tag = "3")]
+    pub limit: u32,
+    /// The revision that the draft is applied to and compared with. The latest one if absent.
+    #[prost(uint64, optional, tag = "4")]
+    pub revision: ::core::option::Option<u64>,
+    /// Also replays the calls of the other projects, which a change of a lent trunk affects. Always on for an admin who acts in
+    /// the default project, and rejected for everybody else.
+    #[prost(bool, tag = "5")]
+    pub all_projects: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WhatIfResponse {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// The number of replayed calls.
+    #[prost(uint32, tag = "2")]
+    pub replayed: u32,
+    /// The number of calls whose outcome, trunk, path or room would change.
+    #[prost(uint32, tag = "3")]
+    pub changed: u32,
+    /// These calls, the latest first.
+    #[prost(message, repeated, tag = "4")]
+    pub calls: ::prost::alloc::vec::Vec<ChangedCall>,
+    /// The number of nodes whose calls are missing.
+    #[prost(uint32, tag = "5")]
+    pub unreachable_nodes: u32,
+    /// Why stored calls are missing, such as a database that does not answer. Empty if none are.
+    #[prost(string, repeated, tag = "6")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ChangedCall {
+    #[prost(string, tag = "1")]
+    pub call_id: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub node_id: u64,
+    #[prost(message, optional, tag = "3")]
+    pub started_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(string, tag = "4")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub to: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub source: ::prost::alloc::string::String,
+    /// One or more of "outcome", "trunk", "path" and "room".
+    #[prost(string, repeated, tag = "7")]
+    pub changes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Without the draft.
+    #[prost(message, optional, tag = "8")]
+    pub before: ::core::option::Option<CallRouting>,
+    #[prost(message, optional, tag = "9")]
+    pub after: ::core::option::Option<CallRouting>,
+    /// The id of the project that has the call's record. Empty for the default project.
+    #[prost(string, tag = "10")]
+    pub project: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RunPolicyTestsRequest {
+    /// At most 1,000. Without any, the required tests run.
+    #[prost(message, repeated, tag = "1")]
+    pub tests: ::prost::alloc::vec::Vec<PolicyTest>,
+    /// Changes that the tests assume.
+    #[prost(message, optional, tag = "2")]
+    pub draft: ::core::option::Option<Draft>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RunPolicyTestsResponse {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// In the order of the tests.
+    #[prost(message, repeated, tag = "2")]
+    pub results: ::prost::alloc::vec::Vec<PolicyTestResult>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PolicyTestResult {
+    #[prost(message, optional, tag = "1")]
+    pub test: ::core::option::Option<PolicyTest>,
+    #[prost(bool, tag = "2")]
+    pub passed: bool,
+    /// Each unmet expectation, with the actual value.
+    #[prost(string, repeated, tag = "3")]
+    pub failures: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "4")]
+    pub actual: ::core::option::Option<CallRouting>,
+    /// As in ExplainResponse, for the first 32 failed tests.
+    #[prost(string, tag = "5")]
+    pub cause: ::prost::alloc::string::String,
+}
+/// The request of a call to the routing callback of its rule.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RouteCallback {
+    /// "answered" or "refused". "unanswered" while the call waits, and if it has ended meanwhile. After "late", "unreachable",
+    /// "error-status", "forbidden", "too-large", "bad-answer", "busy" and "flood", the call has followed its rule.
+    #[prost(string, tag = "1")]
+    pub outcome: ::prost::alloc::string::String,
+    /// Up to 32 fields of the answer, such as "room_name" and "attributes.customer". PINs, metadata and tokens read "\*\*\*".
+    #[prost(btree_map = "string, string", tag = "2")]
+    pub answer: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        ::prost::alloc::string::String,
+    >,
+    /// Why the call has followed its rule.
+    #[prost(string, tag = "3")]
+    pub fault: ::prost::alloc::string::String,
+    /// The time for which the call has waited.
+    #[prost(double, tag = "4")]
+    pub duration_seconds: f64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListGatewaysRequest {
@@ -3064,7 +3064,7 @@ pub struct Call {
     pub transfers: ::prost::alloc::vec::Vec<CallTransfer>,
     /// The steps that the call has taken from the rule `rule_id` on, oldest first. Empty if it has stayed there.
     #[prost(message, repeated, tag = "160")]
-    pub way: ::prost::alloc::vec::Vec<RuleHop>,
+    pub path: ::prost::alloc::vec::Vec<RuleHop>,
     /// Absent unless the rule has a routing callback.
     #[prost(message, optional, tag = "70")]
     pub route_callback: ::core::option::Option<RouteCallback>,

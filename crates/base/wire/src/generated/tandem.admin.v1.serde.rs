@@ -1453,7 +1453,7 @@ impl serde::Serialize for Call {
             struct_ser.serialize_field("transfers", &self.transfers)?;
         }
         if true {
-            struct_ser.serialize_field("way", &self.way)?;
+            struct_ser.serialize_field("path", &self.path)?;
         }
         struct_ser.serialize_field("route_callback", &self.route_callback)?;
         if true {
@@ -1575,7 +1575,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             "route_set_id",
             "routeSetId",
             "transfers",
-            "way",
+            "path",
             "route_callback",
             "routeCallback",
             "attributes",
@@ -1648,7 +1648,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             Attempts,
             RouteSetId,
             Transfers,
-            Way,
+            Path,
             RouteCallback,
             Attributes,
             SentQuality,
@@ -1735,7 +1735,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "attempts" => Ok(GeneratedField::Attempts),
                             "routeSetId" | "route_set_id" => Ok(GeneratedField::RouteSetId),
                             "transfers" => Ok(GeneratedField::Transfers),
-                            "way" => Ok(GeneratedField::Way),
+                            "path" => Ok(GeneratedField::Path),
                             "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
                             "attributes" => Ok(GeneratedField::Attributes),
                             "sentQuality" | "sent_quality" => Ok(GeneratedField::SentQuality),
@@ -1819,7 +1819,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut attempts__ = None;
                 let mut route_set_id__ = None;
                 let mut transfers__ = None;
-                let mut way__ = None;
+                let mut path__ = None;
                 let mut route_callback__ = None;
                 let mut attributes__ = None;
                 let mut sent_quality__ = None;
@@ -2180,11 +2180,11 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             transfers__ = Some(map_.next_value()?);
                         }
-                        GeneratedField::Way => {
-                            if way__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("way"));
+                        GeneratedField::Path => {
+                            if path__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("path"));
                             }
-                            way__ = Some(map_.next_value()?);
+                            path__ = Some(map_.next_value()?);
                         }
                         GeneratedField::RouteCallback => {
                             if route_callback__.is_some() {
@@ -2298,7 +2298,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     attempts: attempts__.unwrap_or_default(),
                     route_set_id: route_set_id__.unwrap_or_default(),
                     transfers: transfers__.unwrap_or_default(),
-                    way: way__.unwrap_or_default(),
+                    path: path__.unwrap_or_default(),
                     route_callback: route_callback__,
                     attributes: attributes__.unwrap_or_default(),
                     sent_quality: sent_quality__,
@@ -3116,7 +3116,7 @@ impl serde::Serialize for CallRouting {
             struct_ser.serialize_field("room_name", &self.room_name)?;
         }
         if true {
-            struct_ser.serialize_field("way", &self.way)?;
+            struct_ser.serialize_field("path", &self.path)?;
         }
         struct_ser.end()
     }
@@ -3139,7 +3139,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
             "ruleName",
             "room_name",
             "roomName",
-            "way",
+            "path",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3150,7 +3150,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
             RuleId,
             RuleName,
             RoomName,
-            Way,
+            Path,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3179,7 +3179,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                             "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
                             "ruleName" | "rule_name" => Ok(GeneratedField::RuleName),
                             "roomName" | "room_name" => Ok(GeneratedField::RoomName),
-                            "way" => Ok(GeneratedField::Way),
+                            "path" => Ok(GeneratedField::Path),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3205,7 +3205,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                 let mut rule_id__ = None;
                 let mut rule_name__ = None;
                 let mut room_name__ = None;
-                let mut way__ = None;
+                let mut path__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -3244,11 +3244,11 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                             }
                             room_name__ = Some(map_.next_value()?);
                         }
-                        GeneratedField::Way => {
-                            if way__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("way"));
+                        GeneratedField::Path => {
+                            if path__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("path"));
                             }
-                            way__ = Some(map_.next_value()?);
+                            path__ = Some(map_.next_value()?);
                         }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
@@ -3262,7 +3262,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                     rule_id: rule_id__.unwrap_or_default(),
                     rule_name: rule_name__.unwrap_or_default(),
                     room_name: room_name__.unwrap_or_default(),
-                    way: way__.unwrap_or_default(),
+                    path: path__.unwrap_or_default(),
                 })
             }
         }
@@ -12626,7 +12626,7 @@ impl serde::Serialize for ExplainResponse {
             struct_ser.serialize_field("project", &self.project)?;
         }
         if true {
-            struct_ser.serialize_field("way", &self.way)?;
+            struct_ser.serialize_field("path", &self.path)?;
         }
         if true {
             struct_ser.serialize_field("links", &self.links)?;
@@ -12671,7 +12671,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "route_callback",
             "routeCallback",
             "project",
-            "way",
+            "path",
             "links",
         ];
 
@@ -12699,7 +12699,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             Residency,
             RouteCallback,
             Project,
-            Way,
+            Path,
             Links,
             __SkipField__,
         }
@@ -12745,7 +12745,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "residency" => Ok(GeneratedField::Residency),
                             "routeCallback" | "route_callback" => Ok(GeneratedField::RouteCallback),
                             "project" => Ok(GeneratedField::Project),
-                            "way" => Ok(GeneratedField::Way),
+                            "path" => Ok(GeneratedField::Path),
                             "links" => Ok(GeneratedField::Links),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
@@ -12788,7 +12788,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut residency__ = None;
                 let mut route_callback__ = None;
                 let mut project__ = None;
-                let mut way__ = None;
+                let mut path__ = None;
                 let mut links__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -12932,11 +12932,11 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             project__ = Some(map_.next_value()?);
                         }
-                        GeneratedField::Way => {
-                            if way__.is_some() {
-                                return Err(serde::de::Error::duplicate_field("way"));
+                        GeneratedField::Path => {
+                            if path__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("path"));
                             }
-                            way__ = Some(map_.next_value()?);
+                            path__ = Some(map_.next_value()?);
                         }
                         GeneratedField::Links => {
                             if links__.is_some() {
@@ -12972,7 +12972,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     residency: residency__.unwrap_or_default(),
                     route_callback: route_callback__,
                     project: project__.unwrap_or_default(),
-                    way: way__.unwrap_or_default(),
+                    path: path__.unwrap_or_default(),
                     links: links__.unwrap_or_default(),
                 })
             }

@@ -2969,7 +2969,7 @@ pub struct StoredDetails {
     #[prost(sint64, tag = "170")]
     pub clock_offset_ms: i64,
     #[prost(message, repeated, tag = "180")]
-    pub way: ::prost::alloc::vec::Vec<StoredHop>,
+    pub path: ::prost::alloc::vec::Vec<StoredHop>,
 }
 /// A step from a rule to a target, as in RuleHop of the admin API.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -15,7 +15,7 @@ pub struct Candidate {
     pub id: String,
     /// Empty if the object has no name.
     pub name: String,
-    /// `chosen`, `on-the-way`, `outranked`, `not-reached`, or the code of the first failed predicate.
+    /// `chosen`, `on-the-path`, `outranked`, `not-reached`, or the code of the first failed predicate.
     pub outcome: &'static str,
     /// Every predicate that the call fails.
     pub failed: Vec<FailedPredicate>,
@@ -33,7 +33,7 @@ impl Candidate {
         };
         let (outcome, detail) = match (failed.first(), chosen) {
             (_, Some(chosen)) if chosen.id() == subject.id() => ("chosen", String::new()),
-            _ if is_on_way(subject, routed) => ("on-the-way", String::new()),
+            _ if is_on_path(subject, routed) => ("on-the-path", String::new()),
             (Some(first), _) => (first.code, compared.text()),
             (None, Some(chosen)) => (
                 "outranked",
@@ -55,7 +55,7 @@ impl Candidate {
     }
 }
 
-fn is_on_way(subject: Subject<'_>, routed: &Routed) -> bool {
+fn is_on_path(subject: Subject<'_>, routed: &Routed) -> bool {
     routed
         .hops()
         .iter()

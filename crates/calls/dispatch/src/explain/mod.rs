@@ -4,6 +4,7 @@
 //! an explanation also compares the call with the other objects of the catalog. The verdict is always the matcher's.
 
 mod account;
+mod call_path;
 mod candidate;
 mod policies;
 mod predicate;
@@ -11,7 +12,6 @@ mod remedy;
 mod search;
 mod subject;
 mod text;
-mod way;
 
 pub use candidate::Candidate;
 pub use predicate::FailedPredicate;
@@ -67,8 +67,8 @@ fn cause(search: &Search<'_>) -> String {
     let admitted = account::admission(search).unwrap_or(admitted);
     match &routed.decision.verdict {
         Verdict::Enter(_) => routed
-            .way()
-            .map(|way| way::cause(search, way, &admitted))
+            .path()
+            .map(|path| call_path::cause(search, path, &admitted))
             .unwrap_or_default(),
         Verdict::AskPin(rule) => {
             let rule = label(rule.id.as_str(), &rule.spec.name);

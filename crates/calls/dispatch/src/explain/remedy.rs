@@ -15,7 +15,7 @@ use super::predicate::{Comparison, Mismatch, has};
 use super::quoted;
 use super::search::Search;
 use super::subject::Subject;
-use crate::{Attempt, PinInput, Refusal, Routed, Routing, Verdict, WayInput};
+use crate::{Attempt, CallPathInput, PinInput, Refusal, Routed, Routing, Verdict};
 
 /// The maximum number of trunks, and of rules, whose change is tried.
 const MAX_TRIED: usize = 8;
@@ -38,7 +38,7 @@ pub(super) fn remedy(search: &Search<'_>) -> String {
     // `|_| true` lets the caller pass the challenge, to find the steps that it needs after that.
     let routed = search
         .routing
-        .route(&search.call, &WayInput::default(), |_| true);
+        .route(&search.call, &CallPathInput::default(), |_| true);
     sentences(&steps_after_trunk(&Search::new(
         search.routing,
         &search.call,
@@ -103,7 +103,7 @@ fn steps_after_trunk(search: &Search<'_>) -> Vec<String> {
 
 fn rule_steps(search: &Search<'_>) -> Vec<String> {
     match &search.routed.decision.verdict {
-        Verdict::Enter(_) => Vec::from_iter(way_step(search)),
+        Verdict::Enter(_) => Vec::from_iter(path_step(search)),
         Verdict::AskPin(_) | Verdict::Challenge => Vec::new(),
         Verdict::Refuse(Refusal::WrongPin) => {
             let rule = search
@@ -131,8 +131,8 @@ fn rule_steps(search: &Search<'_>) -> Vec<String> {
     }
 }
 
-/// The step for a call that a rule has taken, but that fails on its way.
-fn way_step(search: &Search<'_>) -> Option<String> {
+/// The step for a call that a rule has taken, but that fails on its path.
+fn path_step(search: &Search<'_>) -> Option<String> {
     let reason = search.routed.reason()?;
     let rule = Subject::Rule(search.routed.last_rule()?);
     Some(if reason == ReasonCode::RefusedByRule {
@@ -215,7 +215,7 @@ fn try_object(search: &Search<'_>, object: Object, steps: Vec<String>) -> Option
         ..search.call
     };
     // `|_| true` assumes that the caller knows the trunk's password. `steps_after_trunk` makes that a step of its own.
-    let routed = routing.route(&call, &WayInput::default(), |_| true);
+    let routed = routing.route(&call, &CallPathInput::default(), |_| true);
     Some(Trial {
         steps,
         routing,

@@ -1,8 +1,8 @@
 //! Tests of the routes that inbound and outbound calls take.
 
+mod call_paths;
 mod naive;
 mod numbers;
 mod placement;
 mod projects;
 mod route_sets;
-mod ways;

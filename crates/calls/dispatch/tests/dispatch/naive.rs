@@ -8,7 +8,7 @@ use tandem_catalog::{
 };
 use tandem_dispatch::directory::NumberDirectory;
 use tandem_dispatch::{
-    Attempt, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict, WayInput,
+    Attempt, CallPathInput, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict,
 };
 use tandem_model::{
     AllowedAddress, CallerPattern, DispatchRule, DispatchRuleId, DispatchRuleSpec, EventId,
@@ -397,7 +397,7 @@ fn check_explanation(routing: &Routing, attempt: &Attempt<'_>) {
 
 /// The first rule in the directory that fits a call is the one that the matcher chooses.
 fn check_directory(routing: &Routing, attempt: &Attempt<'_>) {
-    let routed = routing.route(attempt, &WayInput::default(), |_| true);
+    let routed = routing.route(attempt, &CallPathInput::default(), |_| true);
     let Some(trunk) = routed.trunk() else {
         return;
     };

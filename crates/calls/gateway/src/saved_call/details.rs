@@ -91,7 +91,7 @@ mod tests {
                 target: "tel:+4930333".into(),
                 status: None,
             }],
-            way: vec![tandem_model::RuleHop {
+            path: vec![tandem_model::RuleHop {
                 time: started,
                 rule: tandem_model::DispatchRuleId::from_random(1),
                 rule_name: "menu".into(),

@@ -92,7 +92,7 @@ pub(crate) fn report_loss(
 fn policy_of_rule(record: &CallRecord, services: &Services) -> Option<VoicePolicy> {
     let catalog = services.plane.catalog_of(record.id.project());
     let first = catalog.dispatch_rule(record.verdict.as_ref()?.rule.as_ref()?)?;
-    let rule = tandem_dispatch::rule_after(&catalog, first.clone(), &record.details.way);
+    let rule = tandem_dispatch::rule_after(&catalog, first.clone(), &record.details.path);
     services
         .plane
         .vault()

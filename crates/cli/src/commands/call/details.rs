@@ -10,7 +10,7 @@ use tandem_wire::admin::{
 
 use super::quality::Quality;
 use crate::client::{Received, to_json};
-use crate::commands::{explain, way};
+use crate::commands::{call_path, explain};
 use crate::output::table::{Cell, Column, record, rows};
 
 /// The fields that have a table of their own or are part of the explanation, and the times that the facts have under another name.
@@ -96,7 +96,7 @@ struct Audio {
 pub(super) fn render(call: &Received<Call>) -> String {
     [
         record(&facts(call)),
-        way::hop_table(&call.way),
+        call_path::hop_table(&call.path),
         section(ATTEMPTS, &call.attempts),
         section(TRANSFERS, &call.transfers),
         section(CONVERSATION, call.conversation.as_slice()),

@@ -79,7 +79,7 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
             round_trip_ms: sent.round_trip_ms,
             mos: sent.mos,
         }),
-        way: details.way.iter().map(encode_hop).collect(),
+        path: details.path.iter().map(encode_hop).collect(),
         route: details.route.as_deref().map(encode_route),
         quality: details.quality.iter().map(encode_sample).collect(),
     }
@@ -143,7 +143,7 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         },
         route_set: TrunkId::try_new(&stored.route_set_id).ok(),
         transfers: transfers.collect(),
-        way: stored.way.iter().filter_map(decode_hop).collect(),
+        path: stored.path.iter().filter_map(decode_hop).collect(),
         attributes: attributes
             .map(|(name, value)| (name.as_str().into(), value.as_str().into()))
             .collect(),

@@ -62,7 +62,7 @@ fn full_record() -> CallRecord {
         notices: vec![ReasonCode::ForeignMedia],
         former_sip_call_ids: vec!["former@carrier.test".into()],
         details: CallDetails {
-            way: vec![tandem_model::RuleHop {
+            path: vec![tandem_model::RuleHop {
                 time: tandem_model::Timestamp { unix_nanos: 7 },
                 rule: tandem_model::DispatchRuleId::from_random(1),
                 rule_name: "day".into(),

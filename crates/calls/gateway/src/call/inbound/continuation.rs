@@ -137,7 +137,7 @@ fn continue_at(
     let inbound = call.side.inbound().ok_or(ReasonCode::UnknownTarget)?;
     let hops = plane
         .calls()
-        .read_live(&call.id, |record| record.details.way.len());
+        .read_live(&call.id, |record| record.details.path.len());
     if hops.unwrap_or_default() >= RuleExit::MAX_PER_CALL {
         return Err(ReasonCode::TooManyRules);
     }
@@ -157,7 +157,7 @@ fn continue_at(
     tracing::debug!(call = %call.id, rule = %inbound.rule.id, %exit, next = %next.id, "a call leaves its rule");
     let hop = RuleHop::new(call.parts.details.now(), &inbound.rule, exit, target, &next);
     plane.calls().update(&call.id, |record| {
-        record.details.way.push(hop);
+        record.details.path.push(hop);
         record::follow_rule(&mut record.details, &next);
     });
     let asks_pin = next.spec.pin.is_some();

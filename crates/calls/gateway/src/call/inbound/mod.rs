@@ -55,10 +55,10 @@ impl Inbound {
         });
         let options = trunk.and_then(|trunk| trunk.spec.options.as_deref());
         let first = rule.map_or_else(blank_rule, Arc::clone);
-        let present = rule_after(&catalog, first, &saved.record.details.way);
+        let present = rule_after(&catalog, first, &saved.record.details.path);
         let mut rule = plane.vault().open_rule(&present);
         let answer = &saved.info.route_answer;
-        let has_continued = !saved.record.details.way.is_empty();
+        let has_continued = !saved.record.details.path.is_empty();
         // The routing callback of a rule is asked after that rule's PIN, so it has yet to be asked.
         let routing = if saved.parts.has_passed_pin && answer.is_empty() {
             CallRouting::default()

@@ -1,4 +1,4 @@
-// Draws the ways of a rule's calls as nested lists, which screen readers follow as they are.
+// Draws the paths of a rule's calls as nested lists, which screen readers follow as they are.
 import {Badge, Card, type Parent} from "../../shared/components";
 import type {RuleDestination, RuleLink, Settings} from "../api/messages";
 import {useQuery} from "../api/query";
@@ -36,7 +36,7 @@ export function RuleDestinationView({id, destination, project}: Omit<Stop, "name
 
 function Box({id, name, destination, project, children}: Stop & Parent) {
   return (
-    <div class="way-box">
+    <div class="path-box">
       {id && <ObjectLink kind={DISPATCH_RULE.name} id={id} name={name} project={project} />}
       {destination && <RuleDestinationView id={id} destination={destination} project={project} />}
       {children}
@@ -50,7 +50,7 @@ function Branches({branches, project}: {branches: Branch[]; project?: string}) {
     <ul>
       {branches.map(({link, branches, isRepeated}) => (
         <li>
-          <div class="way-arrow">
+          <div class="path-arrow">
             <div>
               {capitalized(captionOf(link))} {link.is_closed_now && <Badge tone="warning">Closed now</Badge>}
             </div>
@@ -67,22 +67,22 @@ function Branches({branches, project}: {branches: Branch[]; project?: string}) {
   );
 }
 
-export function WayPicture({links, has_more_links, ...first}: Stop & {links: RuleLink[]; has_more_links?: boolean}) {
+export function PathPicture({links, has_more_links, ...first}: Stop & {links: RuleLink[]; has_more_links?: boolean}) {
   return (
-    <figure class="way" aria-label={`The way of calls from ${first.name || first.id}`}>
+    <figure class="path" aria-label={`The path of calls from ${first.name || first.id}`}>
       <Box {...first} />
       <Branches branches={branchesOf(links, first.id)} project={first.project} />
-      {has_more_links && <small>The way goes on. Open one of its last rules to see more.</small>}
+      {has_more_links && <small>The path goes on. Open one of its last rules to see more.</small>}
     </figure>
   );
 }
 
-function RuleWayCard({rule}: {rule: Settings}) {
+function RulePathCard({rule}: {rule: Settings}) {
   const rules = useQuery("revision", () => loadObjects(DISPATCH_RULE)).data?.map(({dispatch_rule}) => dispatch_rule);
   return (
     <Card title="Where its calls go">
       {rules && (
-        <WayPicture
+        <PathPicture
           id={rule.sip_dispatch_rule_id}
           name={rule.name}
           destination={destinationOf(rule)}
@@ -94,5 +94,5 @@ function RuleWayCard({rule}: {rule: Settings}) {
 }
 
 /** Loads the other rules only if this one has a target. */
-export const RuleWay = ({rule}: {rule: Settings}) =>
-  linksFrom(rule, []).links.length > 0 && <RuleWayCard rule={rule} />;
+export const RulePath = ({rule}: {rule: Settings}) =>
+  linksFrom(rule, []).links.length > 0 && <RulePathCard rule={rule} />;

@@ -1,6 +1,6 @@
 //! Follows a call that is not live from the rule that matches it to its destination.
 //!
-//! The *way* of a call is the sequence of rules that it passes. At each of them, a live call meets the PIN, the opening
+//! The path of a call is the sequence of rules that it passes. At each of them, a live call meets the PIN, the opening
 //! hours, the routing callback and then the destination, and this module keeps that order. It asks no callback, and runs
 //! no TwiML.
 
@@ -28,9 +28,9 @@ pub enum CallTime {
     At(Timestamp),
 }
 
-/// The facts that decide the way of a call, after a rule has matched it.
+/// The facts that decide the path of a call, after a rule has matched it.
 #[derive(Clone, Default, Debug)]
-pub struct WayInput {
+pub struct CallPathInput {
     time: CallTime,
     /// The exits that do not follow from the rules, in their order: the choices in menus, and the fallbacks.
     exits: Vec<RuleExit>,
@@ -38,7 +38,7 @@ pub struct WayInput {
 
 /// The rules that a call passes, and what happens to it at the last one.
 #[derive(Clone, Debug)]
-pub struct Way {
+pub struct CallPath {
     /// The call leaves each rule by the hop with the same index. The first one has matched the call.
     rules: Vec<Arc<DispatchRule>>,
     hops: Vec<RuleHop>,
@@ -57,12 +57,12 @@ pub(crate) enum Stop {
     Rejection { status: u16, reason: ReasonCode },
 }
 
-/// Builds the way of one call.
-pub(crate) struct WayFinder<'a> {
+/// Builds the path of one call.
+pub(crate) struct CallPathFinder<'a> {
     catalog: &'a ProjectCatalog,
     trunk: Option<&'a InboundTrunk>,
     call: &'a Attempt<'a>,
-    way: Way,
+    path: CallPath,
 }
 
 impl CallTime {
@@ -85,7 +85,7 @@ impl CallTime {
     }
 }
 
-impl WayInput {
+impl CallPathInput {
     /// A caller who presses these keys, one each time that a menu asks.
     #[must_use]
     pub fn from_keys(time: CallTime, keys: &str) -> Self {
@@ -116,17 +116,17 @@ impl WayInput {
     }
 }
 
-impl Way {
+impl CallPath {
     /// The steps from the rule that has matched the call, oldest first. In a dry run, all have the time of the call.
     #[must_use]
     pub fn hops(&self) -> &[RuleHop] {
         &self.hops
     }
 
-    /// The rule at the end of the way, with the settings that it has inherited.
+    /// The rule at the end of the path, with the settings that it has inherited.
     #[must_use]
     pub fn last_rule(&self) -> &Arc<DispatchRule> {
-        self.rules.last().expect("a way begins with a rule")
+        self.rules.last().expect("a path begins with a rule")
     }
 
     /// The rule that has named the call's room. It is an earlier one than the last if the call has kept its room.
@@ -180,7 +180,7 @@ impl From<Refusal> for Stop {
     }
 }
 
-impl<'a> WayFinder<'a> {
+impl<'a> CallPathFinder<'a> {
     /// `call.pin` is the caller's input if a target asks for a PIN.
     pub(crate) fn new(
         catalog: &'a ProjectCatalog,
@@ -189,7 +189,7 @@ impl<'a> WayFinder<'a> {
         first: &Arc<DispatchRule>,
         time: CallTime,
     ) -> Self {
-        let way = Way {
+        let path = CallPath {
             rules: vec![Arc::clone(first)],
             hops: Vec::new(),
             last_target: None,
@@ -201,18 +201,18 @@ impl<'a> WayFinder<'a> {
             catalog,
             trunk,
             call,
-            way,
+            path,
         }
     }
 
-    /// The way that the rules give the call.
-    pub(crate) fn follow(mut self, input: &WayInput) -> Way {
-        self.way.stop = self.walk(input).and_then(|()| self.arrive()).err();
-        self.way
+    /// The path that the rules give the call.
+    pub(crate) fn follow(mut self, input: &CallPathInput) -> CallPath {
+        self.path.stop = self.walk(input).and_then(|()| self.arrive()).err();
+        self.path
     }
 
-    /// The way that a call has taken. Its rules end where the catalog no longer has the next one.
-    pub(crate) fn retrace(mut self, hops: &[RuleHop]) -> Way {
+    /// The path that a call has taken. Its rules end where the catalog no longer has the next one.
+    pub(crate) fn retrace(mut self, hops: &[RuleHop]) -> CallPath {
         let is_complete = hops.iter().all(|hop| {
             let target = match &hop.next_rule {
                 Some(id) => Some(Fallback::Rule(id.as_str().into())),
@@ -220,18 +220,18 @@ impl<'a> WayFinder<'a> {
             };
             target.is_some_and(|target| self.leave(hop.exit, target).is_ok())
         });
-        self.way.hops = hops.to_vec();
+        self.path.hops = hops.to_vec();
         if is_complete {
-            self.way.stop = self.check_relay().and_then(|()| self.arrive()).err();
+            self.path.stop = self.check_relay().and_then(|()| self.arrive()).err();
         }
-        self.way
+        self.path
     }
 
     fn rule(&self) -> &Arc<DispatchRule> {
-        self.way.last_rule()
+        self.path.last_rule()
     }
 
-    fn walk(&mut self, input: &WayInput) -> Result<(), Stop> {
+    fn walk(&mut self, input: &CallPathInput) -> Result<(), Stop> {
         self.check_relay()?;
         let mut pending = input.exits.iter().copied();
         while let Some(exit) = self.next_exit(&mut pending)?
@@ -263,7 +263,7 @@ impl<'a> WayFinder<'a> {
         pending: &mut impl Iterator<Item = RuleExit>,
     ) -> Result<Option<RuleExit>, Stop> {
         let spec = &self.rule().spec;
-        if self.way.time.is_closed(self.rule()) {
+        if self.path.time.is_closed(self.rule()) {
             return Ok(Some(RuleExit::Closed));
         }
         self.check_refusal()?;
@@ -291,7 +291,7 @@ impl<'a> WayFinder<'a> {
     }
 
     fn leave(&mut self, exit: RuleExit, target: Fallback) -> Result<(), ReasonCode> {
-        if self.way.hops.len() >= RuleExit::MAX_PER_CALL {
+        if self.path.hops.len() >= RuleExit::MAX_PER_CALL {
             return Err(ReasonCode::TooManyRules);
         }
         let next = next_rule(self.catalog, self.rule(), &target)?;
@@ -301,18 +301,18 @@ impl<'a> WayFinder<'a> {
         }
         // A live call leaves its room, which would hear the PIN.
         if next.spec.pin.is_some() {
-            self.way.room_rule = None;
+            self.path.room_rule = None;
         }
-        let time = self.way.time.instant().unwrap_or_default();
+        let time = self.path.time.instant().unwrap_or_default();
         let hop = RuleHop::new(time, self.rule(), exit, &target, &next);
-        self.way.hops.push(hop);
-        self.way.rules.push(next);
-        self.way.last_target = Some(target);
+        self.path.hops.push(hop);
+        self.path.rules.push(next);
+        self.path.last_target = Some(target);
         Ok(())
     }
 
     fn check_pin(&self) -> Result<(), Stop> {
-        let Some((last, earlier)) = self.way.rules.split_last() else {
+        let Some((last, earlier)) = self.path.rules.split_last() else {
             return Ok(());
         };
         let Some(pin) = &last.spec.pin else {
@@ -350,11 +350,11 @@ impl<'a> WayFinder<'a> {
     }
 
     fn enter_room(&mut self) {
-        let keeps_room = self.way.room_rule.as_ref().is_some_and(|former| {
+        let keeps_room = self.path.room_rule.as_ref().is_some_and(|former| {
             can_share_room(former, self.rule(), is_recorded(former, self.trunk))
         });
         if !keeps_room {
-            self.way.room_rule = Some(Arc::clone(self.rule()));
+            self.path.room_rule = Some(Arc::clone(self.rule()));
         }
     }
 }

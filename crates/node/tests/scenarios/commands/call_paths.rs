@@ -1,4 +1,4 @@
-//! Explanations, the list of numbers, what-if and policy tests show the whole way of a call.
+//! Explanations, the list of numbers, what-if and policy tests show the whole path of a call.
 
 use serde_json::{Value, json};
 
@@ -52,7 +52,7 @@ fn dry_runs_take_a_time_and_keys() {
     let user = user_with("Mo-Fr 09:00-17:00");
     let night = user.run_json(&format!("{DRY_RUN} --at 2027-03-29T08:59:00+02:00"));
     assert_eq!(night["room_name"], "night", "{night}");
-    assert_eq!(night["way"][0]["exit"], "closed");
+    assert_eq!(night["path"][0]["exit"], "closed");
 
     let by_day = format!("{DRY_RUN} --at 2027-03-29T07:00");
     let menu = user.run_json(&by_day);
@@ -82,7 +82,7 @@ fn dry_runs_take_a_time_and_keys() {
 }
 
 #[test]
-fn past_calls_show_their_way() {
+fn past_calls_show_their_path() {
     let user = user_with("24/7 off");
     let status = CallProbe::at("127.0.0.1").call(user.node.sip, "+4940", "+4930100", "late");
     assert_eq!(status, 200);

@@ -1,4 +1,4 @@
-//! Encodes the ways of calls through rules, for explanations and for the list of numbers.
+//! Encodes the paths of calls through rules, for explanations and for the list of numbers.
 
 use tandem_api_calls::call_to_wire::hop;
 use tandem_dispatch::{Routed, RuleLink, RuleLinks};

@@ -15,22 +15,22 @@ function HopTarget({hop, project}: {hop: RuleHop; project?: string}) {
   );
 }
 
-/** The rules that one call has passed, and why it has left each. `way` must not be empty. */
-export function Hops({way, project}: {way: RuleHop[]; project?: string}) {
+/** The rules that one call has passed, and why it has left each. `path` must not be empty. */
+export function Hops({path, project}: {path: RuleHop[]; project?: string}) {
   return (
-    <ol class="hops" aria-label="The way of the call">
+    <ol class="hops" aria-label="The path of the call">
       <li>
-        <div class="way-box">
-          Rule <ObjectLink kind={DISPATCH_RULE.name} id={way[0].rule_id} name={way[0].rule_name} project={project} />
+        <div class="path-box">
+          Rule <ObjectLink kind={DISPATCH_RULE.name} id={path[0].rule_id} name={path[0].rule_name} project={project} />
         </div>
       </li>
-      {way.map((hop) => (
+      {path.map((hop) => (
         <li>
           <div class="hop-arrow">
             {capitalized(hop.cause)}
             {hop.time && <small>{timeOfDay(hop.time)}</small>}
           </div>
-          <div class="way-box">
+          <div class="path-box">
             <HopTarget hop={hop} project={project} />
           </div>
         </li>

@@ -1,4 +1,4 @@
-//! Shows the way of a call through rules, and the links that calls can take from a rule.
+//! Shows the path of a call through rules, and the links that calls can take from a rule.
 
 use std::collections::HashSet;
 
@@ -80,13 +80,13 @@ pub(super) fn branches(links: &[RuleLink]) -> Vec<Branch> {
 }
 
 /// A table after an empty line; empty for a call that has stayed at its rule.
-pub(super) fn hop_table(way: &[RuleHop]) -> String {
-    let Some(first) = way.first() else {
+pub(super) fn hop_table(path: &[RuleHop]) -> String {
+    let Some(first) = path.first() else {
         return String::new();
     };
     let mut columns = HOPS.to_vec();
     columns.extend(first.time.map(|_| TIME));
-    format!("\n{}", rows(&columns, way))
+    format!("\n{}", rows(&columns, path))
 }
 
 /// A table after an empty line; empty without links.
@@ -97,9 +97,9 @@ pub(super) fn link_table(links: &[RuleLink]) -> String {
     format!("\n{}", rows(BRANCHES, &branches(links)))
 }
 
-/// The targets of a way in one line, such as `rule:menu, agent:support`.
-pub(super) fn targets(way: &[RuleHop]) -> String {
-    Vec::from_iter(way.iter().map(|hop| hop.target.as_str())).join(", ")
+/// The targets of a path in one line, such as `rule:menu, agent:support`.
+pub(super) fn targets(path: &[RuleHop]) -> String {
+    Vec::from_iter(path.iter().map(|hop| hop.target.as_str())).join(", ")
 }
 
 pub(super) fn destination(destination: Option<&RuleDestination>) -> String {

@@ -6,33 +6,33 @@ use tandem_model::{
 
 use super::search::Search;
 use super::{account, label, list, policies, quoted};
+use crate::call_path::Stop;
 use crate::links::written;
-use crate::way::Stop;
-use crate::{CallTime, RuleLinks, Way};
+use crate::{CallPath, CallTime, RuleLinks};
 
 /// The `cause` of a call that a rule has taken. `admitted` is its first clause, which names the trunk.
-pub(super) fn cause(search: &Search<'_>, way: &Way, admitted: &str) -> String {
-    let first = way.rule(0).map(name).unwrap_or_default();
+pub(super) fn cause(search: &Search<'_>, path: &CallPath, admitted: &str) -> String {
+    let first = path.rule(0).map(name).unwrap_or_default();
     let reason = search.routed.reason();
     if reason == Some(ReasonCode::OpenRelay) {
         return format!(
             "{admitted} without a password or an address of its own, so rule {first} does not forward it to the dialled number."
         );
     }
-    if way.hops().is_empty() {
+    if path.hops().is_empty() {
         let conjunction = if reason == Some(ReasonCode::BadRoomName) {
             "but"
         } else {
             "and"
         };
-        return format!("{admitted}, {conjunction} rule {}", end(search, way));
+        return format!("{admitted}, {conjunction} rule {}", end(search, path));
     }
     let mut text = format!("{admitted}, and rule {first} takes it.");
-    for (index, hop) in way.hops().iter().enumerate() {
-        text += &step(hop, way.rule(index), way.time());
+    for (index, hop) in path.hops().iter().enumerate() {
+        text += &step(hop, path.rule(index), path.time());
     }
-    if way.rule(way.hops().len()).is_some() {
-        text += &format!(" Rule {}", end(search, way));
+    if path.rule(path.hops().len()).is_some() {
+        text += &format!(" Rule {}", end(search, path));
     }
     text
 }
@@ -92,12 +92,12 @@ fn openness(rule: &DispatchRule, time: CallTime) -> Option<String> {
 }
 
 /// The sentences on the last rule. They begin with its name.
-fn end(search: &Search<'_>, way: &Way) -> String {
-    let rule = way.last_rule();
+fn end(search: &Search<'_>, path: &CallPath) -> String {
+    let rule = path.last_rule();
     let name = name(rule);
-    let open = openness(rule, way.time()).unwrap_or_default();
+    let open = openness(rule, path.time()).unwrap_or_default();
     let callback = policies::callback(rule).unwrap_or_default();
-    match (way.stop(), policies::refusal(rule)) {
+    match (path.stop(), policies::refusal(rule)) {
         (Some(Stop::AsksPin), _) => format!("{name} asks for a PIN."),
         (Some(Stop::Rejection { reason, .. }), _) if reason != ReasonCode::RefusedByRule => {
             format!("{name} {}.", failure(reason))
@@ -108,9 +108,9 @@ fn end(search: &Search<'_>, way: &Way) -> String {
             let sentences = [
                 account::callees(search),
                 repeated_ringing(rule),
-                agents(way),
+                agents(path),
                 Some(policies::parties(rule)),
-                further_links(search, way),
+                further_links(search, path),
             ];
             let sentences: String = sentences.into_iter().flatten().collect();
             format!("{name}{callback} sends it to room {room:?}.{open}{sentences}")
@@ -144,14 +144,14 @@ fn repeated_ringing(rule: &DispatchRule) -> Option<String> {
 }
 
 /// Names the agents of a rule that the reader has only met as a target.
-fn agents(way: &Way) -> Option<String> {
-    way.hops().last()?.next_rule.as_ref()?;
-    let names = way.last_rule().spec.room.agent_names();
+fn agents(path: &CallPath) -> Option<String> {
+    path.hops().last()?.next_rule.as_ref()?;
+    let names = path.last_rule().spec.room.agent_names();
     (!names.is_empty()).then(|| format!(" It requests the agent {}.", list(&names)))
 }
 
-fn further_links(search: &Search<'_>, way: &Way) -> Option<String> {
-    let links: Vec<_> = RuleLinks::from_way(search.routing.catalog(), way)
+fn further_links(search: &Search<'_>, path: &CallPath) -> Option<String> {
+    let links: Vec<_> = RuleLinks::from_path(search.routing.catalog(), path)
         .nearest()
         .map(|link| format!("{} ({})", link.target(), link.condition()))
         .collect();

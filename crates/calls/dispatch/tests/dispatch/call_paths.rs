@@ -5,8 +5,8 @@ use std::sync::Arc;
 use tandem_catalog::{Draft, Object, ProjectCatalog, plan};
 use tandem_dispatch::directory::NumberDirectory;
 use tandem_dispatch::{
-    Attempt, CallTime, CallsWithoutTrunk, Matcher, PinInput, Routed, Routing, RuleLinks, WayInput,
-    policy_tests,
+    Attempt, CallPathInput, CallTime, CallsWithoutTrunk, Matcher, PinInput, Routed, Routing,
+    RuleLinks, policy_tests,
 };
 use tandem_model::{
     Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, Expectation, MediaEncryption,
@@ -146,7 +146,7 @@ fn call() -> Attempt<'static> {
 }
 
 fn dial(routing: &Routing, time: Timestamp, keys: &str) -> Routed {
-    let input = WayInput::from_keys(CallTime::At(time), keys);
+    let input = CallPathInput::from_keys(CallTime::At(time), keys);
     routing.route(&call(), &input, |_| true)
 }
 
@@ -163,7 +163,7 @@ fn cause(routing: &Routing, routed: &Routed) -> String {
 }
 
 #[test]
-fn hours_and_keys_choose_the_way() {
+fn hours_and_keys_choose_the_path() {
     let routing = company("");
     for (time, keys, expected) in [
         (NIGHT, "1", "closed night_*"),
@@ -202,7 +202,7 @@ fn loop_through_a_menu_is_bounded() {
 #[test]
 fn target_checks_its_pin() {
     let routing = company("");
-    let input = WayInput::from_keys(CallTime::WhileOpen, "3");
+    let input = CallPathInput::from_keys(CallTime::WhileOpen, "3");
     for (pin, expected) in [
         (PinInput::Entered(PIN), "board_*"),
         (PinInput::Entered(PinTag([2; 16])), "wrong-pin 403"),
@@ -306,7 +306,7 @@ fn overflow(routing: &Routing) -> Vec<RuleHop> {
 
 #[test]
 fn replay_repeats_keys_and_waits() {
-    let input = WayInput::from_record(OPENING, &overflow(&company("")));
+    let input = CallPathInput::from_record(OPENING, &overflow(&company("")));
     let replay = |by_hand| summary(&company(by_hand).route(&call(), &input, |_| true));
     assert_eq!(replay(""), "forward key-1 wait night_*");
     assert_eq!(replay("closed"), "closed night_*");
@@ -383,7 +383,7 @@ fn links_are_listed_breadth_first_and_once() {
 }
 
 #[test]
-fn rules_on_the_way_are_no_misses() {
+fn rules_on_the_path_are_no_misses() {
     let routing = company("");
     let candidates = routing
         .explain(&call(), &dial(&routing, NIGHT, ""))
@@ -391,7 +391,7 @@ fn rules_on_the_way_are_no_misses() {
     let outcome = |name| Some(candidates.iter().find(|one| one.name == name)?.outcome);
     assert_eq!(
         ["main", "night", "sales"].map(outcome),
-        ["chosen", "on-the-way", "target-only"].map(Some)
+        ["chosen", "on-the-path", "target-only"].map(Some)
     );
 }
 
