@@ -175,7 +175,6 @@ impl Script {
     pub fn handle_listening(&mut self, event: ListenEvent, now: Instant) {
         match event {
             ListenEvent::Text(_) => {
-                self.words_at = Some(now);
                 self.fetches = 0;
                 self.failure = None;
             }
@@ -191,6 +190,7 @@ impl Script {
             self.advance(now);
         } else if let Step::Gathering(gathering) = &mut self.step {
             let is_over = gathering.handle_listening(event, now, &mut self.actions);
+            self.follows_speech = gathering.has_spoken_answer();
             // A question that cannot be answered is no progress, so its loop ends at the rule's fallback.
             self.failure = gathering.failure().or(self.failure);
             if is_over {

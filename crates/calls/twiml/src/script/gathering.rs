@@ -18,8 +18,8 @@ use crate::{Gather, ListenEvent};
 const MAX_EMPTY_RESULTS: u8 = 3;
 /// The least time that a caller has left after an utterance without words, unless the verb's timeout is shorter.
 const TIME_AFTER_EMPTY: Duration = Duration::from_secs(2);
-/// Speech that begins this soon after the last answer belongs to it, because nobody has heard the next question yet.
-const MIN_REACTION_TIME: Duration = Duration::from_millis(500);
+/// Speech that begins this early in a question belongs to the previous answer, because nobody has understood the question yet.
+const MIN_REACTION_TIME: Duration = Duration::from_secs(1);
 
 pub(super) struct Gathering {
     pub(super) verb: Box<Gather>,
@@ -59,15 +59,14 @@ struct Utterance {
 }
 
 impl Gathering {
-    /// `words_at` is the time of the caller's last answer.
-    pub(super) fn new(verb: Box<Gather>, words_at: Option<Instant>) -> Self {
+    /// `follows_speech` if the caller has heard nothing since a spoken answer.
+    pub(super) fn new(verb: Box<Gather>, follows_speech: bool, now: Instant) -> Self {
         Self {
             playback: Playback::new(verb.cues.clone()),
             turn: Turn::default(),
             // A verb without a question only listens on.
-            previous_turn_until: words_at
-                .filter(|_| !verb.cues.is_empty())
-                .map(|at| at + MIN_REACTION_TIME),
+            previous_turn_until: (follows_speech && !verb.cues.is_empty())
+                .then(|| now + MIN_REACTION_TIME),
             verb,
             keys: String::new(),
             key_input: KeyInput::None,
@@ -81,6 +80,8 @@ impl Gathering {
     pub(super) fn advance(&mut self, now: Instant, actions: &mut VecDeque<Action>) -> bool {
         if !self.is_prompt_suspended() && self.playback.advance(now, actions) {
             self.deadline.get_or_insert(now + self.verb.timeout);
+            // A very short question has been heard by now.
+            self.previous_turn_until = self.previous_turn_until.map(|until| until.min(now));
         }
         if let (Speech::NotBegun, Some(input)) = (&self.speech, &self.verb.speech)
             && (input.barges_in || self.deadline.is_some())
@@ -162,7 +163,7 @@ impl Gathering {
             }
             ListenEvent::Unavailable(reason) => self.speech = Speech::Failed(reason),
         }
-        if let Some(transcript) = self.take_finished_turn(now) {
+        if let Some(transcript) = self.take_finished_turn() {
             self.stop_listening(actions);
             self.speech = Speech::Recognised(transcript);
             return true;
@@ -188,6 +189,10 @@ impl Gathering {
             return None;
         };
         self.needs_speech().then_some(reason)
+    }
+
+    pub(super) fn has_spoken_answer(&self) -> bool {
+        matches!(self.speech, Speech::Recognised(_))
     }
 
     /// The key that the caller has pressed, if it has a target in the menu of the call's rule.
@@ -246,12 +251,13 @@ impl Gathering {
         self.needs_speech() || self.is_over(now)
     }
 
-    fn take_finished_turn(&mut self, now: Instant) -> Option<Transcript> {
-        let max_length = self.verb.speech.as_ref()?.listen.max_length;
-        if self.awaits_result() && !self.turn.is_full(max_length, now) {
+    fn take_finished_turn(&mut self) -> Option<Transcript> {
+        let Speech::Listening(pending) = &self.speech else {
             return None;
-        }
-        self.turn.take()
+        };
+        let next = pending.front().map(|utterance| utterance.since);
+        let max_length = self.verb.speech.as_ref()?.listen.max_length;
+        self.turn.take_finished(next, max_length)
     }
 
     fn handle_empty(&mut self, now: Instant, actions: &mut VecDeque<Action>) {

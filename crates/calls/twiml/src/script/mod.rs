@@ -71,8 +71,8 @@ pub struct Script {
     actions: VecDeque<Action>,
     /// How many documents were fetched since the last progress.
     fetches: u8,
-    /// When the recogniser last returned words.
-    words_at: Option<Instant>,
+    /// Whether the next verb is the first after a spoken answer.
+    follows_speech: bool,
     answer: Answer,
     /// Whether the peer or an API client has put the call on hold.
     is_held: bool,
@@ -245,6 +245,7 @@ impl Script {
             verb,
             Verb::Screen | Verb::Start(_) | Verb::StartRecording(_)
         );
+        let follows_speech = std::mem::take(&mut self.follows_speech);
         if verb.needs_answer() {
             self.attend(true);
         }
@@ -293,7 +294,7 @@ impl Script {
                 self.actions.push_back(Action::SendKeys(keys));
             }
             Verb::Gather(gather) => {
-                self.step = Step::Gathering(Gathering::new(gather, self.words_at))
+                self.step = Step::Gathering(Gathering::new(gather, follows_speech, now))
             }
             Verb::Record(record) => {
                 self.failure = None;

@@ -7,8 +7,10 @@ use std::time::{Duration, Instant};
 
 use tandem_model::Transcript;
 
-/// No further utterance is awaited in a turn of this length, so that a television cannot keep it open.
+/// An utterance that begins later in a turn is not awaited, so that a television cannot keep the turn open.
 const MAX_LENGTH: Duration = Duration::from_secs(30);
+/// Nor is one that begins this close to the limit. It is the rest of an utterance that the limit has cut.
+const MIN_PART: Duration = Duration::from_millis(500);
 /// This many utterances without words end a turn too.
 const MAX_EMPTY_RESULTS: u8 = 3;
 
@@ -48,16 +50,17 @@ impl Turn {
         self.0.is_some()
     }
 
-    /// Whether the words must be passed on, although the caller is still speaking. `max_length` is the verb's limit for speech.
-    pub(super) fn is_full(&self, max_length: Duration, now: Instant) -> bool {
-        self.0.as_ref().is_some_and(|words| {
-            now - words.since >= max_length.min(MAX_LENGTH)
-                || words.empty_results >= MAX_EMPTY_RESULTS
-        })
-    }
-
-    /// Ends the turn.
-    pub(super) fn take(&mut self) -> Option<Transcript> {
-        self.0.take().map(|words| words.transcript)
+    /// Ends the turn, unless the `next` utterance belongs to it. That is the beginning of the oldest one without a result.
+    /// `max_length` is the verb's limit for speech.
+    pub(super) fn take_finished(
+        &mut self,
+        next: Option<Instant>,
+        max_length: Duration,
+    ) -> Option<Transcript> {
+        let words = self.0.take_if(|words| {
+            let is_in_time = |next| next + MIN_PART < words.since + max_length.min(MAX_LENGTH);
+            !next.is_some_and(is_in_time) || words.empty_results >= MAX_EMPTY_RESULTS
+        })?;
+        Some(words.transcript)
     }
 }

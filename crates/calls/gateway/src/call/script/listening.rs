@@ -20,8 +20,9 @@ use crate::services::Services;
 use crate::slot::Slot;
 use crate::timeline::Timeline;
 
-/// The most utterances of one call that are recognised at once. A further one fails.
-const MAX_REQUESTS: usize = 4;
+/// The most utterances of one call that are recognised at once. A further one fails. A caller who dictates single digits
+/// says fewer within the default of `transcription.timeout`.
+const MAX_REQUESTS: usize = 16;
 
 /// The speech input of one call. Dropping it cancels its waiting requests, and ignores the results of the others.
 #[derive(Default)]

@@ -372,10 +372,9 @@ impl Conversing {
             }
             ListenEvent::Unavailable(reason) => self.end(SessionEnd::Failed(reason), actions),
         }
-        if let Some(caller) = &mut self.caller
-            && caller.has_finished(now)
-        {
-            caller.end_turn(actions);
+        if let Some(caller) = &mut self.caller {
+            let next = caller.pending.front().or(caller.speaking.as_ref());
+            caller.report_turn(next.map(|utterance| utterance.since), actions);
         }
     }
 
@@ -444,7 +443,7 @@ impl Conversing {
         }
         // A hold must not lose the words that have been recognised.
         if let Some(caller) = &mut self.caller {
-            caller.end_turn(actions);
+            caller.report_turn(None, actions);
         }
         self.caller = listens.then(Caller::default);
         actions.push_back(if listens {
@@ -471,11 +470,6 @@ impl Caller {
         self.false_interruptions < MAX_FALSE_INTERRUPTIONS
     }
 
-    fn has_finished(&self, now: Instant) -> bool {
-        (self.speaking.is_none() && self.pending.is_empty())
-            || self.turn.is_full(ListenSpec::MAX_LENGTH, now)
-    }
-
     /// `present` describes the reply and the language at the end of the utterance.
     fn end_utterance(&mut self, present: Utterance) {
         let utterance = match self.speaking.take() {
@@ -498,8 +492,9 @@ impl Caller {
         self.turn.add_empty_result();
     }
 
-    fn end_turn(&mut self, actions: &mut VecDeque<Action>) {
-        if let Some(words) = self.turn.take() {
+    /// Sends the words, unless the utterance that has begun at `next` belongs to them.
+    fn report_turn(&mut self, next: Option<Instant>, actions: &mut VecDeque<Action>) {
+        if let Some(words) = self.turn.take_finished(next, ListenSpec::MAX_LENGTH) {
             report(ConversationReport::prompt(&words, &self.language), actions);
         }
     }

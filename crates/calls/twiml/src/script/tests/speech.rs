@@ -90,6 +90,19 @@ fn speech_after_a_pause_belongs_to_the_answer() {
 }
 
 #[test]
+fn part_that_has_begun_in_time_is_awaited() {
+    let mut call = ask("input='speech' maxSpeechTime='5'");
+    hear(&mut call, &[Began, BargeIn, Ended, Began, words("415")]);
+    call.wait(6);
+
+    assert_eq!(hear(&mut call, &[Ended]), "");
+    assert_eq!(
+        hear(&mut call, &[words("0122")]),
+        "stop-listening fetch:415 0122"
+    );
+}
+
+#[test]
 fn endless_answer_is_cut() {
     for (attributes, result, seconds) in [
         (SPEECH, words("and"), 30),
@@ -116,6 +129,8 @@ fn rest_of_an_answer_does_not_answer_the_next_question() {
     ] {
         let mut call = ask(SPEECH);
         hear(&mut call, &[Began, BargeIn, Ended, words("415")]);
+        // The application takes its time.
+        call.wait(2);
         call.script
             .handle_document(Ok(document(&question(SPEECH))), call.now);
         call.wait(seconds);
