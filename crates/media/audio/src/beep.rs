@@ -46,6 +46,13 @@ pub struct BeepDetector {
     tone: Option<Tone>,
 }
 
+pub(crate) struct Beep {
+    /// In dB below full scale.
+    pub(crate) level_below: u8,
+    /// Whether some networks ring at its pitch.
+    pub(crate) has_network_pitch: bool,
+}
+
 struct Tone {
     hertz: f32,
     /// The mean power of its loudest frame.
@@ -63,11 +70,11 @@ impl BeepDetector {
     /// Takes 20 ms of audio at `rate` hertz; no samples mean silence. Returns `true` 100 ms after the end of a beep,
     /// or 600 ms if a busy tone has its pitch.
     pub fn detect(&mut self, samples: &[i16], rate: u32) -> bool {
-        self.beep_level(samples, rate).is_some()
+        self.find_beep(samples, rate).is_some()
     }
 
-    /// Like [`Self::detect`], but returns the level of the beep, in dB below full scale.
-    pub(crate) fn beep_level(&mut self, samples: &[i16], rate: u32) -> Option<u8> {
+    /// Like [`Self::detect`], but describes the beep.
+    pub(crate) fn find_beep(&mut self, samples: &[i16], rate: u32) -> Option<Beep> {
         let mean = mean_power(samples);
         let pitch = pure_pitch(samples, mean, rate);
         // A soft beep is followed by the hiss of the line, while a note that fades stays pure.
@@ -77,9 +84,10 @@ impl BeepDetector {
         {
             tone.silent_frames += 1;
             let ended = self.tone.take_if(|tone| tone.has_ended());
-            return ended
-                .filter(Tone::is_beep)
-                .map(|tone| level_of_power(tone.power.into()));
+            return ended.filter(Tone::is_beep).map(|tone| Beep {
+                level_below: level_of_power(tone.power.into()),
+                has_network_pitch: NETWORK_PITCHES_HZ.contains(&tone.hertz),
+            });
         }
         match pitch {
             Some(hertz) => self.hear_tone(hertz, mean),

@@ -52,6 +52,8 @@ pub struct MachineDetector {
     elapsed: Duration,
     /// The value of `elapsed` at which the detector gives up, unless a greeting has begun.
     silence_deadline: Duration,
+    /// The result at that time.
+    result_in_silence: AnsweredBy,
     /// The time since the greeting of a machine has last had speech; `None` until it is known to be a machine's.
     machine_silence: Option<Duration>,
 }
@@ -78,6 +80,7 @@ impl MachineDetector {
             progress: ProgressToneDetector::new(),
             elapsed: Duration::ZERO,
             silence_deadline: settings.silence_timeout,
+            result_in_silence: AnsweredBy::Unknown,
             machine_silence: None,
         }
     }
@@ -109,11 +112,13 @@ impl MachineDetector {
         if self.tones.information[2] >= INFORMATION_FRAMES {
             return Some(self.machine(AnsweredBy::MachineEndOther));
         }
-        let level = self.beep.beep_level(samples, RATE)?;
+        let beep = self.beep.find_beep(samples, RATE)?;
         // Music in the background has notes that sound like a beep.
-        let is_foreground = self.classifier.is_foreground(level);
+        let is_foreground = self.classifier.is_foreground(beep.level_below);
         // The answer cuts the first or the last ring short, which in France has the pitch of a beep.
-        let is_ring = self.progress.has_sounded() && self.greeting.length().is_none();
+        let is_ring = beep.has_network_pitch
+            && self.progress.has_sounded()
+            && self.greeting.length().is_none();
         (is_foreground && !is_ring).then(|| self.machine(AnsweredBy::MachineEndBeep))
     }
 
@@ -122,7 +127,10 @@ impl MachineDetector {
         // Whatever was said before the ringing, such as "Please hold", was not the callee's greeting.
         if tone == ProgressTone::Certain {
             self.greeting = UtteranceDetector::new(self.settings.speech_end_threshold);
-            self.machine_silence = None;
+            // The tone may also have been a long beep, or the machine may have hung up.
+            if self.machine_silence.take().is_some() {
+                self.result_in_silence = AnsweredBy::MachineEndSilence;
+            }
         }
         // The classifier would learn a tone as the noise of the line.
         if tone >= ProgressTone::Burst {
@@ -172,7 +180,10 @@ impl MachineDetector {
             return is_late.then_some(AnsweredBy::MachineEndOther);
         }
         let is_mute = self.greeting.length().is_none() && self.elapsed >= self.silence_deadline;
-        (is_late || is_mute).then_some(AnsweredBy::Unknown)
+        if is_mute {
+            return Some(self.result_in_silence);
+        }
+        is_late.then_some(AnsweredBy::Unknown)
     }
 
     /// The result for a machine whose greeting has ended in this way.

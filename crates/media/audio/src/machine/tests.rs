@@ -163,6 +163,25 @@ fn announcement_before_the_ringing_is_no_greeting() {
 }
 
 #[test]
+fn machine_stays_one_after_a_low_beep() {
+    let end = |parts: &[Vec<i16>]| detect("DetectMessageEnd", parts).0;
+
+    for (hertz, expected) in [
+        (440.0, AnsweredBy::MachineEndSilence),
+        (500.0, AnsweredBy::MachineEndBeep),
+    ] {
+        assert_eq!(
+            end(&[speech(GREETING), silence(300), tone(hertz, 1_000)]),
+            expected
+        );
+    }
+    assert_eq!(
+        end(&[ringing(&[425.0], &[1_000, 4_000]), tone(1_000.0, 400)]),
+        AnsweredBy::MachineEndBeep
+    );
+}
+
+#[test]
 fn soft_mailbox_is_heard_until_its_beep() {
     let mailbox = [speech(GREETING).repeat(2), silence(500), tone(1_000.0, 400)].concat();
     let soft = Vec::from_iter(
