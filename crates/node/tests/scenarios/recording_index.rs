@@ -395,9 +395,9 @@ fn recordings_in_a_bucket_outlive_their_node() {
 
 #[test]
 fn write_only_credentials_replace_no_recording() {
-    let data = tempfile::tempdir().expect("a folder");
+    let data = tempdir().expect("a folder");
     let store = Store::start();
-    let node = Node::start(data.path(), &[]);
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("meeting", ""));
     let mut anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 400.0);
     anna.call();

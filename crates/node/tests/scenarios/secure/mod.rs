@@ -10,9 +10,9 @@ use std::time::Instant;
 use serde_json::{Value, json};
 
 use crate::baresip::Baresip;
+use crate::sipp;
 use crate::support::{Node, write_node_config};
 use crate::trace::check;
-use crate::{reason, sipp};
 use names::NameServer;
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{ChildProcess, Phone, free_port, require, until};
@@ -605,11 +605,10 @@ fn target_that_requires_encryption_refuses_a_plain_call() {
         let phone = Phone::new(node.sip, "anna", number, Codec::Pcmu, 440.0);
         phone.invite(1, "");
 
-        let refusal = phone.expect("a final response", |message| message.status() >= 200);
-        assert!(
-            reason(&refusal).contains("no-common-crypto"),
-            "{}",
-            reason(&refusal)
-        );
+        until("the record names the cause", || {
+            let query = json!({"number": number, "reason": "no-common-crypto"});
+            let (_, list) = node.post("/twirp/tandem.admin.v1.Admin/ListCalls", &query);
+            list["calls"].get(0).map(drop)
+        });
     }
 }

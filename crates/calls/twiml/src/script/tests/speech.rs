@@ -133,6 +133,7 @@ fn rest_of_an_answer_does_not_answer_the_next_question() {
         call.wait(2);
         call.script
             .handle_document(Ok(document(&question(SPEECH))), call.now);
+        call.actions();
         call.wait(seconds);
 
         assert_eq!(
