@@ -45,7 +45,7 @@ pub(crate) enum SoundClass {
     Speech,
 }
 
-/// Classifies frames of 20 ms at 8 kHz, for some 40 µs each.
+/// Classifies frames of 20 ms at 8 kHz.
 ///
 /// It learns the noise of the line and the level of the speaker, so keep one for the whole call.
 #[derive(Default)]
