@@ -380,7 +380,7 @@ reasons! {
     /// The caller has chosen nothing in a menu.
     NoMenuChoice = "no-menu-choice", Caller, "The caller has pressed no key of the menu, which has asked three times.", "Set tandem.menu.otherwise to keep such callers, and check that the peer sends telephone-event.";
     /// The caller was still answering one question when the next one began.
-    AnswerCutOff = "answer-cut-off", Caller, "The caller was still answering one question when the next one began. The rest of that answer was dropped, and the next question was asked again.", "Where callers dictate a number or an address, set speechTimeout=\"2\" on the <Gather> in place of auto.";
+    AnswerCutOff = "answer-cut-off", Caller, "The caller was still answering one question when the next one began. The rest of that answer was dropped, and the next question was asked again.", "Where callers dictate a number or an address, set speechTimeout=\"2\" on the Gather in place of auto.";
 }
 
 impl ReasonCode {
