@@ -5,7 +5,7 @@ go 1.26.8
 require (
 	github.com/livekit/media-sdk v0.1.1
 	github.com/livekit/protocol v1.53.0
-	github.com/livekit/server-sdk-go/v2 v2.19.0
+	github.com/livekit/server-sdk-go/v2 v2.20.0
 	github.com/pion/webrtc/v4 v4.2.24
 )
 
@@ -42,6 +42,7 @@ require (
 	github.com/petermattis/goid v0.0.0-20260820044319-269ab09b5261 // indirect
 	github.com/pion/datachannel v1.6.3 // indirect
 	github.com/pion/dtls/v3 v3.1.15 // indirect
+	github.com/pion/dtls/v4 v4.0.0-rc.8 // indirect
 	github.com/pion/ice/v4 v4.4.8 // indirect
 	github.com/pion/interceptor v0.1.49 // indirect
 	github.com/pion/logging v0.2.4 // indirect
@@ -82,4 +83,10 @@ require (
 	google.golang.org/protobuf v1.36.12 // indirect
 	gopkg.in/hraban/opus.v2 v2.0.0-20230925203106-0188a62cb302 // indirect
 	gopkg.in/yaml.v3 v3.0.1 // indirect
+)
+
+// server-sdk-go 2.20.0 compiles only with LiveKit's forks, and Go ignores the replacements of a dependency.
+replace (
+	github.com/pion/ice/v4 => github.com/livekit/ice/v4 v4.4.8-warp.4
+	github.com/pion/webrtc/v4 => github.com/livekit/webrtc-pion/v4 v4.2.25-warp.3
 )
