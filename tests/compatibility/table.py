@@ -3,6 +3,8 @@ import tomllib
 from dataclasses import dataclass
 from pathlib import Path
 
+import versions
+
 SECTIONS = {
     "sip": "SIP",
     "rooms": "RoomService",
@@ -17,7 +19,7 @@ STATUSES = {"used": "used", "noted": "used", "refused": "refused", "listed": "no
 INTRODUCTION = """\
 # Compatibility with LiveKit's protocol
 
-<!-- Generated from tests/compatibility/fields.toml by `tests/compatibility/run --write`. -->
+<!-- Generated from tests/compatibility/fields.toml and the tests' lock files by `tests/compatibility/run --write`. -->
 
 Search this page for a field, an enum value or a method to see what Tandem does with it.
 
@@ -36,6 +38,10 @@ endpoints of agents (`/agents/…`), whose workers connect by WebTransport. Requ
 
 A test compares this page and `proto/livekit` with LiveKit's Go module and its packages for Python and Node.js, in the versions that
 `tests/setup` names. It fails for each field that has no row.
+
+## Tested versions of SDKs and frameworks
+
+Tandem's tests run these releases, unmodified, against real nodes.
 """
 
 
@@ -74,7 +80,7 @@ def read():
 
 
 def markdown(table):
-    lines = [INTRODUCTION]
+    lines = [INTRODUCTION, versions.markdown()]
     for section in dict.fromkeys(row.section for row in table.rows):
         lines += [f"## {SECTIONS[section]}", "", "| In | Names | Status | Explanation |", "|---|---|---|---|"]
         for row in table.rows:
