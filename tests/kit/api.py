@@ -141,6 +141,11 @@ class Api:
         values = re.findall(rf"(?m)^{re.escape(name)}(?:{{.*}})? (\S+)$", self.get("/metrics").text)
         return sum(map(float, values)) if values else None
 
+    def raised_checks(self, **options):
+        """Returns the name and the severity of each health check that the node has raised."""
+        page = self.request("GET", "/metrics", **options).text
+        return set(re.findall(r'(?m)^tandem_health_check\{check="(.*)",severity="(.*)"\} [^0]', page))
+
     def await_ready(self):
         until(f"{self} is ready", lambda: self.get("/readyz"))
 
