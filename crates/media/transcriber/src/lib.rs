@@ -15,4 +15,5 @@ pub use error::TranscriptionError;
 pub use meter::TranscriptionMeter;
 pub use recogniser::Recogniser;
 pub use response::{is_hallucination, parse_response};
+pub use retry::parse_retry_after;
 pub use transcriber::{PendingMessage, Transcriber, TranscriptionRequest};

@@ -62,7 +62,8 @@ impl Retries {
 }
 
 /// Reads a `Retry-After` field, which has seconds or a date (RFC 9110 §10.2.3).
-pub(crate) fn parse_retry_after(value: &HeaderValue, now: Timestamp) -> Option<Duration> {
+#[must_use]
+pub fn parse_retry_after(value: &HeaderValue, now: Timestamp) -> Option<Duration> {
     let text = value.to_str().ok()?;
     if let Ok(seconds) = text.parse() {
         return Some(Duration::from_secs(seconds));
