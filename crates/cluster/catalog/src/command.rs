@@ -11,7 +11,7 @@ use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
     Destination, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders,
     MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Region, RouteSetSpec,
-    RuleDirection, RuleKind, Sealed, SealedPin, SealedUrls, SipTransport, TrunkId,
+    RuleDirection, RuleKind, Sealed, SealedPin, SealedUrls, SipTransport, Timestamp, TrunkId,
     TrunkOptionsUpdate, WebhookId, WebhookKey, WebhookSpec,
 };
 
@@ -94,8 +94,9 @@ pub enum Command {
     Audit(AuditEntry),
     /// Creates, changes or revokes an API key.
     ApiKey(KeyCommand),
-    /// Revokes the earlier tokens of a room participant.
-    RevokeTokens(TokenRevocation),
+    /// Revokes the earlier tokens of a room participant. The time is the present one, if other clocks confirm it. Without
+    /// it, no earlier revocation is forgotten.
+    RevokeTokens(TokenRevocation, Option<Timestamp>),
     /// Stores and deletes many objects; refused with the first problem that [`crate::plan()`] finds.
     Apply(Box<Draft>),
     /// Restores earlier states of objects.

@@ -219,10 +219,11 @@ fn events_of(
         Command::UpdateAccount(id, update) => account::update(catalog, id, update, recorded_at),
         Command::DeleteAccount(id) => account::delete(catalog, id),
         Command::Audit(entry) => Ok(vec![Event::Audited(entry.clone())]),
-        Command::RevokeTokens(revocation) => {
-            let event = cluster
-                .token_revocations()
-                .decide(revocation, recorded_at)?;
+        Command::RevokeTokens(revocation, confirmed_now) => {
+            let event =
+                cluster
+                    .token_revocations()
+                    .decide(revocation, recorded_at, *confirmed_now)?;
             Ok(Vec::from_iter(
                 event.map(Box::new).map(Event::TokensRevoked),
             ))

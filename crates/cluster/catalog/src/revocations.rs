@@ -23,12 +23,19 @@ pub struct TokenRevocation {
     pub key: Box<str>,
 }
 
+impl TokenRevocation {
+    fn has_expired(&self, now: Timestamp) -> bool {
+        let oldest = Duration::from_nanos(now.unix_nanos).saturating_sub(RETENTION);
+        self.cutoff < oldest.as_secs()
+    }
+}
+
 /// The event of a [`TokenRevocation`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TokensRevoked {
     /// The new revocation.
     pub revocation: TokenRevocation,
-    /// The participants whose revocations have run out. The leader's clock decides that, so that all catalogs stay equal.
+    /// The participants whose revocations have run out. The leader decides that, so that all catalogs stay equal.
     pub expired: Vec<Box<str>>,
 }
 
@@ -53,11 +60,13 @@ impl TokenRevocations {
         })
     }
 
-    /// `None` if these tokens are revoked already.
+    /// `None` if these tokens are revoked already. A clock that is far ahead would end all revocations, so they expire only
+    /// by `confirmed_now`. The limit counts by `now`, so that those which wait for their expiry block no new one.
     pub(crate) fn decide(
         &self,
         revocation: &TokenRevocation,
         now: Timestamp,
+        confirmed_now: Option<Timestamp>,
     ) -> Result<Option<TokensRevoked>, Refusal> {
         if self
             .0
@@ -66,14 +75,10 @@ impl TokenRevocations {
         {
             return Ok(None);
         }
-        let oldest = Duration::from_nanos(now.unix_nanos)
-            .saturating_sub(RETENTION)
-            .as_secs();
-        let (expired, kept): (Vec<_>, Vec<_>) =
-            self.0.values().partition(|known| known.cutoff < oldest);
-        if kept
-            .iter()
-            .filter(|known| known.key == revocation.key)
+        if self
+            .0
+            .values()
+            .filter(|known| known.key == revocation.key && !known.has_expired(now))
             .count()
             >= MAX_PER_KEY
         {
@@ -84,8 +89,10 @@ impl TokenRevocations {
         }
         Ok(Some(TokensRevoked {
             revocation: revocation.clone(),
-            expired: expired
-                .iter()
+            expired: self
+                .0
+                .values()
+                .filter(|known| confirmed_now.is_some_and(|now| known.has_expired(now)))
                 .map(|known| known.participant.clone())
                 .collect(),
         }))
@@ -114,7 +121,7 @@ mod tests {
             unix_nanos: cutoff * 1_000_000_000,
         };
         if let Some(event) = revocations
-            .decide(&revocation, now)
+            .decide(&revocation, now, Some(now))
             .expect("within the limit")
         {
             revocations.fold(&event);
@@ -142,5 +149,22 @@ mod tests {
         assert!(revocations.refuses("ann", None));
         revoke(&mut revocations, "eve", 101 + RETENTION.as_secs());
         assert!(!revocations.refuses("ann", None));
+    }
+
+    #[test]
+    fn unconfirmed_clock_ends_no_revocation() {
+        let mut revocations = TokenRevocations::default();
+        revoke(&mut revocations, "ann", 100);
+        let far_ahead = Timestamp::default().saturating_add(2 * RETENTION);
+        let revocation = TokenRevocation {
+            participant: "bob".into(),
+            cutoff: 2 * RETENTION.as_secs(),
+            key: "key".into(),
+        };
+
+        let event = revocations.decide(&revocation, far_ahead, None);
+        revocations.fold(&event.expect("within the limit").expect("new"));
+
+        assert!(revocations.refuses("ann", None) && revocations.refuses("bob", None));
     }
 }

@@ -88,7 +88,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
         Command::CompactHistory(wanted) => {
             matches!(event, Event::HistoryCompacted(event) if event.cut == wanted.cut)
         }
-        Command::RevokeTokens(wanted) => {
+        Command::RevokeTokens(wanted, _) => {
             matches!(event, Event::TokensRevoked(event) if event.revocation == *wanted)
         }
         Command::Project(command) => is_project_change(command, event),

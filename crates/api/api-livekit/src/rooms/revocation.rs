@@ -69,9 +69,10 @@ impl TokenRevoker {
             cutoff: cutoff(request.revoke_token_ts)?,
             key: context.caller.key().into(),
         };
+        let confirmed_now = self.plane.peers().clock().confirmed_now().ok();
         let request = tandem_control_plane::Request {
             actor: context.actor(),
-            command: Command::RevokeTokens(revocation),
+            command: Command::RevokeTokens(revocation, confirmed_now),
             comment: context.comment.clone(),
             expected_revision: None,
             event_id: None,

@@ -191,7 +191,7 @@ impl ControlPlane {
         // The futures are boxed, because every method that writes contains them.
         if matches!(
             command,
-            Command::ApiKey(_) | Command::Audit(_) | Command::RevokeTokens(_)
+            Command::ApiKey(_) | Command::Audit(_) | Command::RevokeTokens(..)
         ) {
             return Box::pin(writer.submit_unprepared(submission)).await;
         }
