@@ -68,6 +68,8 @@ impl Stores {
         is_leaving: bool,
     ) -> Option<StoreFiles> {
         let is_drained = if is_leaving {
+            // First, because it takes long enough for the replica to leave, and may send the last records to one that is leaving.
+            self.records.drain(time_limit).await;
             // Once more, because in a scale-down the node with the other copy may have left since the first hand-over.
             self.replica_tracker.hand_over(HAND_OVER_TIMEOUT).await;
             self.records.leave(time_limit, HAND_OVER_TIMEOUT).await

@@ -195,16 +195,20 @@ impl StoreOwner {
         Copies::new(self.store.clone(), self.outbox.clone())
     }
 
-    /// Writes all records and traces to the outbox. The databases and the sender of copies then get `limit` to take them,
-    /// and the rest waits for the next start.
+    /// Writes all records and traces to the outbox. The databases and the sender of copies then get `limit` to take them.
     /// Returns whether the databases and the replica were done in time, as far as they work.
-    pub async fn shutdown(self, limit: Duration) -> bool {
+    pub async fn drain(&self, limit: Duration) -> bool {
         let (done, drained) = oneshot::channel();
         self.tell_writer(Command::Drain(done)).await;
         // These waits fail only if a thread has panicked, which it has reported itself.
         let _ = drained.await;
         self.store.wake_appliers();
-        let is_drained = self.store.progress.wait(limit, State::is_drained).await;
+        self.store.progress.wait(limit, State::is_drained).await
+    }
+
+    /// Stops the threads after a [`Self::drain`], and returns its result. The rest waits for the next start.
+    pub async fn shutdown(self, limit: Duration) -> bool {
+        let is_drained = self.drain(limit).await;
         self.tell_writer(Command::Stop).await;
         drop(self.running);
         self.store.wake_appliers();

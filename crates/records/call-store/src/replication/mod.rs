@@ -144,6 +144,12 @@ impl Records {
             .max_decoding_message_size(MAX_MESSAGE_LEN)
     }
 
+    /// Writes the records so far, and gives the databases and the replica `limit` to take them. The store stays open.
+    pub async fn drain(&self, limit: Duration) {
+        // The shutdown waits once more, and reports what is left then.
+        self.owner.drain(limit).await;
+    }
+
     /// Writes the last records, and gives the databases and the replica `limit` to take them.
     /// Returns whether the databases and the replica were done in time, as far as they work.
     pub async fn shutdown(self, limit: Duration) -> bool {

@@ -349,3 +349,13 @@ async fn erased_call_without_a_row_is_not_replayed() {
     fail_over(&mut node).await;
     assert_eq!(node.all().await, [9]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn drained_store_stays_open_for_the_hand_over() {
+    let node = Node::start(None).await;
+    node.end(&call(1));
+
+    assert!(node.owner.drain(TIMEOUT).await);
+
+    assert_eq!(node.all().await, [1]);
+}
