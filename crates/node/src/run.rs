@@ -239,7 +239,10 @@ impl Node {
             metrics: metrics.clone(),
         };
         let api = tandem_api::serve(api, listeners, backends, Options::default())?;
-        let enrolment = tandem_membership::enrolment::Admission::new(&state.membership);
+        let replica_tracker = Arc::clone(&stores.replica_tracker);
+        let has_last_copy = move |node| replica_tracker.check_removal_of_stopped(node).is_err();
+        let enrolment =
+            tandem_membership::enrolment::Admission::new(&state.membership, has_last_copy);
         let peers = ClusterPort::start(
             config,
             state.nodes(),

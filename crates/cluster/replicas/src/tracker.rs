@@ -54,6 +54,20 @@ pub struct LastCopy {
     is_running: bool,
 }
 
+impl LastCopy {
+    fn check(node: NodeId, kinds: &[String], is_running: bool) -> Result<(), Self> {
+        if kinds.is_empty() {
+            return Ok(());
+        }
+        tracing::debug!(node, ?kinds, "a removal would lose data");
+        Err(Self {
+            node,
+            kinds: kinds.join(" and "),
+            is_running,
+        })
+    }
+}
+
 fn remedy(is_running: bool) -> &'static str {
     if is_running {
         "try again when it has copied them, which needs a running member in the regions that they may go to"
@@ -131,29 +145,21 @@ impl ReplicaTracker {
     /// # Errors
     /// [`LastCopy`].
     pub async fn check_removal(&self, node: NodeId) -> Result<(), LastCopy> {
-        let fresh = self.ask_to_hand_over(node).await;
-        let is_running = fresh.is_some();
-        let kinds = match fresh {
-            Some(report) => {
-                let kinds = report.last_copies.clone();
-                self.merge(vec![report]);
-                kinds
-            }
-            None => self
-                .current_reports()
-                .last_copies(node)
-                .into_iter()
-                .collect(),
+        let Some(report) = self.ask_to_hand_over(node).await else {
+            return self.check_removal_of_stopped(node);
         };
-        if kinds.is_empty() {
-            return Ok(());
-        }
-        tracing::debug!(node, ?kinds, "a removal would lose data");
-        Err(LastCopy {
-            node,
-            kinds: kinds.join(" and "),
-            is_running,
-        })
+        let kinds = report.last_copies.clone();
+        self.merge(vec![report]);
+        LastCopy::check(node, &kinds, true)
+    }
+
+    /// Like [`Self::check_removal`], for a member that does not run. Its last report decides.
+    ///
+    /// # Errors
+    /// [`LastCopy`].
+    pub fn check_removal_of_stopped(&self, node: NodeId) -> Result<(), LastCopy> {
+        let kinds = Vec::from_iter(self.current_reports().last_copies(node));
+        LastCopy::check(node, &kinds, false)
     }
 
     /// Why call records since a time may be missing from every answer, in sentences for the operator. Only voters know.

@@ -9,6 +9,7 @@ use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Phone, wait_until};
 
 use super::hosts::Hosts;
+use super::join_secrets::{SECRET, VOTER_SECRET, founded};
 use crate::receiver::Receiver;
 use crate::support::TANDEM;
 
@@ -184,6 +185,29 @@ fn last_copy_is_removed_only_by_force() {
     assert_eq!(export.status.code(), Some(4));
     let stats = String::from_utf8_lossy(&hosts.try_tandem("stats").stderr).into_owned();
     assert!(stats.contains("node 2 has left the cluster"), "{stats}");
+}
+
+#[test]
+fn voter_with_the_last_copy_is_replaced_only_by_force() {
+    let mut hosts = founded(SECRET);
+    hosts.tandem("trunk in create --name main --numbers 100 --regions eu");
+    hosts.tandem("rule create --name all --direct echo");
+    hosts.start_joining_by_secret(2, 1, VOTER_SECRET, &[]);
+    hosts.wait_until_ready(2);
+    hosts.start_joining_by_secret(3, 1, VOTER_SECRET, &["--region", "eu"]);
+    hosts.wait_until_ready(3);
+    hosts.wait_until_joined(3);
+    // No other node may have the record of this call.
+    call(&hosts, 3);
+    expect_records(&hosts, 1);
+    assert_eq!(hosts.terminate(3), 0);
+    fs::remove_dir_all(hosts.data(3)).expect("removed");
+
+    hosts.start_joining_by_secret(3, 1, VOTER_SECRET, &["--region", "eu"]);
+
+    hosts.wait_for_output(3, "tandem cluster remove 3 --force");
+    hosts.tandem("cluster remove 3 --force");
+    hosts.wait_for_members(&[1, 2, 4]);
 }
 
 #[test]

@@ -37,6 +37,7 @@ pub struct Admission {
     removal: Arc<RwLock<()>>,
     requests: Arc<Requests>,
     budgets: Arc<ChangeBudgets>,
+    has_last_copy: Arc<dyn Fn(NodeId) -> bool + Send + Sync>,
 }
 
 /// The answer to a node that announces itself.
@@ -49,15 +50,20 @@ pub enum Announced {
 }
 
 impl Admission {
-    /// Create one for each node, and share it between the enrolment service and the sweeper.
+    /// Create one for each node, and share it between the enrolment service and the sweeper. `has_last_copy` tells
+    /// whether a member that does not run has data that no other member has.
     #[must_use]
-    pub fn new(membership: &Membership) -> Self {
+    pub fn new(
+        membership: &Membership,
+        has_last_copy: impl Fn(NodeId) -> bool + Send + Sync + 'static,
+    ) -> Self {
         Self {
             plane: membership.nodes.plane().clone(),
             certificates: membership.certificates.clone(),
             removal: Arc::default(),
             requests: Arc::default(),
             budgets: Arc::new(ChangeBudgets::new()),
+            has_last_copy: Arc::new(has_last_copy),
         }
     }
 
@@ -296,6 +302,13 @@ impl Admission {
             let enrolment = catalog.joining().enrolment(node);
             match enrolment.filter(|one| one.token.is_some() && !former.is_voter) {
                 Some(gateway) => self.remove_absent(gateway).await?,
+                // Unlike a gateway, a removed voter cannot return with its disk, which may only have failed to mount.
+                None if replaces_voters && (self.has_last_copy)(node) => {
+                    return Err(JoinError::Unavailable(format!(
+                        "node {node} is a member at {address}, and has the last copy of some data: start it with its disk, \
+                         or give the data up with `tandem cluster remove {node} --force`"
+                    )));
+                }
                 None if replaces_voters => {
                     self.plane.remove(node).await?;
                     tracing::info!(
