@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_call_log::RecordPin;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, ReasonCode, SpeechLimits, SpeechUsage};
 use tandem_prompts::SpeechMeter;
@@ -14,6 +15,7 @@ pub(crate) struct CallMeter {
     call: CallId,
     plane: ControlPlane,
     usage: Arc<Usage>,
+    _pin: RecordPin,
 }
 
 impl CallMeter {
@@ -22,6 +24,7 @@ impl CallMeter {
             call: call.clone(),
             plane: plane.clone(),
             usage: Arc::clone(usage),
+            _pin: plane.calls().pin(call),
         }
     }
 
@@ -45,7 +48,7 @@ impl CallMeter {
             self.usage.add_speech(project, usage);
         }
         if !self.plane.calls().add_speech_usage(&self.call, usage) {
-            tracing::warn!(call = %self.call, %project, ?usage, "speech is not billed, because the call's record has left this node's memory");
+            tracing::warn!(call = %self.call, %project, ?usage, "speech is not billed, because the call's record is erased, or the call has moved to another node");
         }
     }
 }

@@ -22,7 +22,7 @@ pub use details::{
     TransferRecord,
 };
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
-pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS};
+pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS, RecordPin};
 pub use outcome::{report_end, report_unplaced};
 pub use peer_kind::PeerKind;
 pub use query::{CallFilter, CallKey, CallPosition, CallQuery};

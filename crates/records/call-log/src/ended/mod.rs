@@ -3,7 +3,9 @@
 mod compact;
 mod texts;
 
-use tandem_model::{ReasonCode, SpeechUsage, Timestamp};
+use std::collections::HashMap;
+
+use tandem_model::{CallId, ReasonCode, SpeechUsage, Timestamp};
 
 pub(crate) use self::compact::CompactRecord;
 use self::compact::Ended;
@@ -25,6 +27,15 @@ pub(crate) struct EndedCalls {
     next: usize,
     len: usize,
     texts: Texts,
+    /// The calls, live or ended, whose speech may still be billed. Their pins bound its size.
+    pinned: HashMap<CallId, Pinned>,
+}
+
+#[derive(Default)]
+struct Pinned {
+    pins: usize,
+    /// A copy that outlasts the one in the ring; `None` before the call's end, and after its erasure.
+    record: Option<Box<CallRecord>>,
 }
 
 impl EndedCalls {
@@ -36,11 +47,32 @@ impl EndedCalls {
             next: 0,
             len: 0,
             texts: Texts::new(capacity * TEXT_OCTETS_PER_CALL),
+            pinned: HashMap::new(),
+        }
+    }
+
+    pub(crate) fn pin(&mut self, id: CallId) {
+        self.pinned.entry(id).or_default().pins += 1;
+    }
+
+    pub(crate) fn unpin(&mut self, id: &str) {
+        if let Some(pinned) = self.pinned.get_mut(id) {
+            pinned.pins -= 1;
+            if pinned.pins == 0 {
+                self.pinned.remove(id);
+            }
+        }
+    }
+
+    fn copy_if_pinned(&mut self, record: &CallRecord) {
+        if let Some(pinned) = self.pinned.get_mut(record.id.as_str()) {
+            pinned.record = Some(Box::new(record.clone()));
         }
     }
 
     /// Adds a call, and returns the one that it displaces.
     pub(crate) fn push(&mut self, record: &CallRecord) -> Option<CompactRecord> {
+        self.copy_if_pinned(record);
         if self.calls.len() < self.capacity {
             self.calls.push(None);
         }
@@ -80,7 +112,12 @@ impl EndedCalls {
 
     /// Adds work of a speech server or recogniser to a call, and returns its record.
     pub(crate) fn add_speech_usage(&mut self, id: &str, usage: SpeechUsage) -> Option<CallRecord> {
-        self.change(id, |compact| compact.add_speech_usage(usage))
+        if let Some(record) = self.change(id, |compact| compact.add_speech_usage(usage)) {
+            return Some(record);
+        }
+        let record = self.pinned.get_mut(id)?.record.as_deref_mut()?;
+        record.details.speech.add(usage);
+        Some(record.clone())
     }
 
     fn change(&mut self, id: &str, change: impl FnOnce(&mut CompactRecord)) -> Option<CallRecord> {
@@ -90,7 +127,9 @@ impl EndedCalls {
         let mut kept = latest.flatten().filter(|compact| !compact.is_erased());
         let compact = kept.find(|compact| Ended::new(compact, &self.texts).id() == id)?;
         change(compact);
-        Some(Ended::new(compact, &self.texts).to_record())
+        let record = Ended::new(compact, &self.texts).to_record();
+        self.copy_if_pinned(&record);
+        Some(record)
     }
 
     /// Erases the calls from or to a whole number without its leading `+`, and returns them.
@@ -98,6 +137,11 @@ impl EndedCalls {
         &mut self,
         is_selected: impl Fn(&CallSummary<'_>) -> bool,
     ) -> Vec<CallRecord> {
+        for pinned in self.pinned.values_mut() {
+            pinned
+                .record
+                .take_if(|record| is_selected(&CallSummary::of(record)));
+        }
         let mut erased = Vec::new();
         for compact in self.calls.iter_mut().flatten() {
             let call = Ended::new(compact, &self.texts);

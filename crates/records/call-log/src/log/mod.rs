@@ -37,6 +37,19 @@ pub struct CallLog {
     projects: ProjectScope,
 }
 
+/// Lets [`CallLog::add_speech_usage`] find a call however many others end after it, until this is dropped.
+#[must_use]
+pub struct RecordPin {
+    calls: CallLog,
+    id: CallId,
+}
+
+impl Drop for RecordPin {
+    fn drop(&mut self) {
+        self.calls.ended().unpin(self.id.as_str());
+    }
+}
+
 type LiveCalls = HashMap<CallId, Box<CallRecord>, RandomState>;
 
 struct Inner {
@@ -260,6 +273,15 @@ impl CallLog {
         if let Some(record) = self.ended().notice(id.as_str(), reason) {
             report_notice(&record, reason);
             self.store(RecordChange::Amended, Box::new(record));
+        }
+    }
+
+    /// Keeps the record of a live call in memory for work that may end after the call. An erasure still removes it.
+    pub fn pin(&self, id: &CallId) -> RecordPin {
+        self.ended().pin(id.clone());
+        RecordPin {
+            calls: self.clone(),
+            id: id.clone(),
         }
     }
 

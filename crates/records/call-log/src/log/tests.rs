@@ -89,6 +89,58 @@ fn oldest_ended_calls_are_dropped() {
     }
 }
 
+struct BilledCharacters(SyncSender<u64>);
+
+impl RecordSink for BilledCharacters {
+    fn record_changed(&self, change: RecordChange, record: Box<CallRecord>) {
+        if change == RecordChange::Amended {
+            let characters = record.details.speech.speech_characters;
+            self.0.try_send(characters).expect("few changes");
+        }
+    }
+}
+
+const SPEECH: SpeechUsage = SpeechUsage {
+    transcription_ms: 0,
+    speech_characters: 5,
+};
+
+#[test]
+fn pinned_call_is_billed_after_it_has_left_the_ring() {
+    for remembers in [0, 1] {
+        let calls = CallLog::new(remembers, 0);
+        let (sink, billed) = sync_channel(10);
+        calls.store_in(Box::new(BilledCharacters(sink)));
+        let id = record(1).id;
+        calls.begin(record(1));
+        let pin = calls.pin(&id);
+        drop(calls.pin(&id));
+        calls.end(&id, LATER, |_| {});
+        assert!(calls.add_speech_usage(&id, SPEECH));
+
+        calls.begin(record(2));
+        calls.end(&record(2).id, LATER, |_| {});
+
+        assert!(calls.add_speech_usage(&id, SPEECH));
+        assert_eq!(Vec::from_iter(billed.try_iter()), [5, 10]);
+        drop(pin);
+        assert!(!calls.add_speech_usage(&id, SPEECH));
+    }
+}
+
+#[test]
+fn erasure_reaches_a_pinned_call() {
+    let calls = CallLog::default();
+    let id = record(1).id;
+    calls.begin(record(1));
+    let _pin = calls.pin(&id);
+    calls.end(&id, LATER, |_| {});
+
+    assert_eq!(calls.erase("15550100").len(), 1);
+
+    assert!(!calls.add_speech_usage(&id, SPEECH));
+}
+
 #[test]
 fn refused_calls_displace_only_each_other() {
     let calls = CallLog::new(10, 20);
