@@ -10,8 +10,10 @@ pub(super) const HEADROOM_PERCENT: u64 = 2;
 const MAX_OVERHEAD: f64 = 1.5;
 /// The pages of a table in PostgreSQL that are read to estimate its size, which gives an error of about 2 %.
 const SAMPLED_PAGES: f64 = 4_000.0;
-/// The most that PostgreSQL's indexes multiply the size of a table by. More is bloat, which deleting rows does not cure.
-const MAX_INDEX_FACTOR: f64 = 4.0;
+/// How full the pages of a B-tree are after random inserts. More free space is bloat, which deleting rows does not cure.
+const INDEX_FILL: f64 = 0.7;
+/// The entries of a call in PostgreSQL's indexes. A constant covers their headers and their keys of fixed length.
+const CALL_INDEX_BYTES: &str = "200 + octet_length(concat(call_id, call_id, sip_call_id, from_number, to_number, identity, trunk_id, project))";
 
 /// A table that `max_bytes` limits.
 struct LimitedTable {
@@ -20,6 +22,8 @@ struct LimitedTable {
     percent: u64,
     /// An estimate for a row in SQLite, with its indexes.
     row_bytes: &'static str,
+    /// An estimate for the entries of a row in PostgreSQL's indexes.
+    index_bytes: &'static str,
 }
 
 /// In the order in which they give way.
@@ -28,16 +32,19 @@ static TABLES: [LimitedTable; 3] = [
         name: "refused_calls",
         percent: 5,
         row_bytes: "2 * length(record) + 400",
+        index_bytes: CALL_INDEX_BYTES,
     },
     LimitedTable {
         name: "traces",
         percent: 20,
         row_bytes: "length(trace) * 5 / 4 + 100",
+        index_bytes: "56 + octet_length(call_id)",
     },
     LimitedTable {
         name: "calls",
         percent: 70,
         row_bytes: "2 * length(record) + 400",
+        index_bytes: CALL_INDEX_BYTES,
     },
 ];
 
@@ -119,9 +126,12 @@ impl LimitedTable {
     }
 
     /// PostgreSQL's files keep the space of deleted rows, so this adds up the rows of a sample. Their indexes count in the
-    /// proportion of the files, which a deletion does not change.
+    /// proportion of the files, which a deletion does not change. `VACUUM` can shorten a table, but no index, so the
+    /// entries of the live rows limit that proportion.
     fn postgres_bytes(&self, postgres: &mut dyn Sql) -> Result<u64, StoreError> {
-        let name = self.name;
+        let Self {
+            name, index_bytes, ..
+        } = self;
         let select = format!(
             "SELECT pg_relation_size('{name}') / 8192 AS pages, pg_table_size('{name}') AS without_indexes, \
              pg_total_relation_size('{name}') AS total"
@@ -131,13 +141,27 @@ impl LimitedTable {
         let fraction = (SAMPLED_PAGES / size("pages")).min(1.0);
         // A page has 8,168 bytes for whole rows, each with 8 of pointer and padding. Long rows are cut into pieces.
         let select = format!(
-            "SELECT sum(CASE WHEN bytes <= 2040 THEN 8192 / (8168 / bytes) ELSE bytes + bytes / 8 END) FROM \
-             (SELECT pg_column_size({name}.*) + 8 AS bytes FROM {name} TABLESAMPLE SYSTEM ({}) REPEATABLE (0) OFFSET 0) AS sample",
+            "SELECT count(*) AS row_count, sum(index_bytes) AS index_bytes, \
+             sum(CASE WHEN bytes <= 2040 THEN 8192 / (8168 / bytes) ELSE bytes + bytes / 8 END) AS bytes FROM \
+             (SELECT pg_column_size({name}.*) + 8 AS bytes, {index_bytes} AS index_bytes \
+             FROM {name} TABLESAMPLE SYSTEM ({}) REPEATABLE (0) OFFSET 0) AS sample",
             100.0 * fraction
         );
-        let sampled = postgres.number(&select, &[])?.unwrap_or(0) as f64;
-        let index_factor = (size("total") / size("without_indexes")).min(MAX_INDEX_FACTOR);
-        Ok((sampled / fraction * index_factor).min(size("total")) as u64)
+        let sample = postgres.query(&select, &[])?;
+        let sampled = |column| sample.first().map_or(0, |row| row.number(column)) as f64;
+        if sampled("row_count") == 0.0 {
+            return Ok(0);
+        }
+        // If most pages are empty, the sample still shows the size of a row, but not how many there are.
+        let scale = if fraction < 1.0 && sampled("bytes") < SAMPLED_PAGES * 8192.0 / 2.0 {
+            let count = postgres.number(&format!("SELECT count(*) FROM {name}"), &[])?;
+            count.unwrap_or(0) as f64 / sampled("row_count")
+        } else {
+            1.0 / fraction
+        };
+        let by_files = sampled("bytes") * size("total") / size("without_indexes");
+        let by_entries = sampled("bytes") + sampled("index_bytes") / INDEX_FILL;
+        Ok((by_files.min(by_entries) * scale).min(size("total")) as u64)
     }
 }
 

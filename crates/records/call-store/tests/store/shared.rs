@@ -103,3 +103,30 @@ async fn large_postgres_without_a_limit_raises_a_warning() {
     .await;
     assert_eq!(node.all().await, [1]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn bloated_indexes_evict_no_records() {
+    let node = Node::start(Some(PostgresServer::start())).await;
+    for mut record in (0..1_000).map(call) {
+        record.details.from_uri = Some("x".repeat(300).into());
+        node.end(&record);
+    }
+    node.reader().await;
+    let size = query(&node, "SELECT pg_total_relation_size('calls')");
+    let size: u64 = size.parse().unwrap();
+    // As after a large eviction, `VACUUM` then shortens the table, and not its indexes.
+    query(
+        &node,
+        "BEGIN; CREATE TEMP TABLE copies AS SELECT calls.* FROM calls, generate_series(1, 20); \
+         UPDATE copies SET call_id = md5(random()::text); INSERT INTO calls SELECT * FROM copies; ROLLBACK",
+    );
+    query(&node, "VACUUM calls");
+
+    let node = node
+        .restart_after(|config| config.retention.max_bytes = Some(size / 2 * 3))
+        .await;
+    node.await_sweep().await;
+
+    assert_eq!(query(&node, "SELECT count(*) FROM calls"), "1000");
+}
