@@ -155,6 +155,7 @@ class CloudWorld(LanWorld):
     """Node 1 is in one zone and has the Elastic IP, and the nodes 2 and 3 are in another."""
 
     floating_ip = PUBLIC_IP
+    gateway_class = ZoneGateway
 
     def create_nodes(self):
         self.create_lan()
@@ -163,7 +164,7 @@ class CloudWorld(LanWorld):
         self.internet = self.start(contextlib.closing(Internet(self.carrier_host)))
         (self.folder / "aws").write_text(AWS)
         (self.folder / "aws").chmod(0o755)
-        return [self.start(contextlib.closing(ZoneGateway(self, number))) for number in self.numbers]
+        return [self.start(contextlib.closing(self.gateway_class(self, number))) for number in self.numbers]
 
     def add_carrier(self, carrier_class):
         self.phone_hosts["internet"] = self.internet

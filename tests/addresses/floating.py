@@ -96,8 +96,8 @@ class LanWorld(TlsCluster):
 
     floating_ip = FLOATING_IP
 
-    def __init__(self, settings=None, numbers=(1, 2, 3)):
-        super().__init__(numbers, WEBHOOKS | (settings or {}), in_memory=True)
+    def __init__(self, settings=None, numbers=(1, 2, 3), binary=None):
+        super().__init__(numbers, WEBHOOKS | (settings or {}), in_memory=True, binary=binary)
         self.callers = (f"+1666{serial:07}" for serial in itertools.count())
         self.trunk_serials = itertools.count()
         self.legs = []

@@ -41,7 +41,7 @@ class Menu(http.server.BaseHTTPRequestHandler):
 
     DOCUMENTS = {
         "/main": '<Gather numDigits="1" timeout="600" action="/sales"><Say>Main</Say></Gather>',
-        "/sales": '<Gather numDigits="1" timeout="600" action="/choice"><Say>Sales</Say></Gather>',
+        "/sales": '<Gather numDigits="1" timeout="600" action="/choice"><Say loop="0">Sales</Say></Gather>',
         "/choice": '<Say loop="0">Thanks</Say>',
     }
 
@@ -57,13 +57,13 @@ class Menu(http.server.BaseHTTPRequestHandler):
 class Project(Api):
     """A project whose receiver of webhooks is down. `phones` has one phone for each of its calls."""
 
-    def __init__(self, node, key, project_id=None):
+    def __init__(self, node, key, receiver_ip, project_id=None):
         super().__init__(node.url)
         self.key = key
         self.id = project_id
         self.phones = []
         self.pending_ids = set()
-        self.receiver_address = "127.0.0.1", free_port()
+        self.receiver_address = receiver_ip, free_port()
         self.apply([{"webhook": {"url": "http://%s:%d/" % self.receiver_address, "events": ["livekit"]}}])
 
     def webhook_ids(self, state):
@@ -128,18 +128,23 @@ class Project(Api):
 
 
 class Traffic(contextlib.ExitStack):
-    """For a `with` block. `node` takes the requests, so it must run whenever a method is called."""
+    """For a `with` block. `node` takes the requests, so it must run whenever a method is called.
 
-    def __init__(self, cluster, node):
+    The phones, the menu and the receivers of webhooks are at `ip`. Forwarded calls leave from `source_ip`, if that is set.
+    """
+
+    def __init__(self, cluster, node, ip="127.0.0.1", source_ip=None):
         super().__init__()
         self.cluster = cluster
+        self.ip = ip
+        self.trunk_fields = {"source_ip": source_ip} if source_ip else {}
         created = node.api("Admin/CreateProject", {"settings": {"name": "customer"}})
         cluster.await_same_revision()
-        self.operator = Project(node, node.key)
-        self.customer = Project(node, ApiKey(created["project"]["first_key"], created["secret"]), created["project"]["id"])
+        self.operator = Project(node, node.key, ip)
+        self.customer = Project(node, ApiKey(created["project"]["first_key"], created["secret"]), ip, created["project"]["id"])
         self.projects = [self.operator, self.customer]
         self.lent = {"numbers": {"values": []}, "carriers": {"values": []}}
-        self.menu = self.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Menu))
+        self.menu = self.enter_context(http.server.ThreadingHTTPServer((ip, 0), Menu))
         self.menu.visits = collections.defaultdict(list)
         threading.Thread(target=self.menu.serve_forever, daemon=True).start()
         self.callback(self.menu.shutdown)
@@ -157,14 +162,14 @@ class Traffic(contextlib.ExitStack):
         """Returns a number whose callers meet in one room, and get these attributes."""
         number = f"+1510555{next(_serials):04}"
         self.lend(project, "numbers", number)
-        project.api("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [number], "allowed_addresses": ["127.0.0.1"]}})
+        project.api("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [number], "allowed_addresses": [self.ip]}})
         rule = {"numbers": [number], "attributes": attributes or {}, "rule": {"dispatch_rule_callee": {}}}
         project.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
         self.cluster.await_same_revision()
         return number
 
     def new_phone(self, project, node):
-        phone = self.enter_context(FollowingPhone(f"+1415555{next(_serials):04}", node.sip_address))
+        phone = self.enter_context(FollowingPhone(f"+1415555{next(_serials):04}", node.sip_address, self.ip))
         project.phones.append(phone)
         return phone
 
@@ -176,7 +181,7 @@ class Traffic(contextlib.ExitStack):
 
     def add_forwarded_call(self, project, node):
         callee = self.new_phone(project, node)
-        trunk = {"address": callee.address, "numbers": ["+15105559999"]}
+        trunk = {"address": callee.address, "numbers": ["+15105559999"], **self.trunk_fields}
         carrier = self.operator.api("SIP/CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
         self.lend(project, "carriers", carrier)
         # The account has no registered phone, so the call goes to the fallback at once.
@@ -215,10 +220,14 @@ class Traffic(contextlib.ExitStack):
         goals = {phone: phone.heard_seconds + 2 * MAX_UNRECORDED_SECONDS for phone in self.callers + self.callees}
         for phone, seconds in goals.items():
             until(f"{phone.user} hears its partner after {phone.unread}", lambda: phone.heard_seconds > seconds)
+        for phone in self.in_menu.values():
+            phone.await_audio()
+
+    def live_phones(self):
+        return [*self.callers, *self.callees, *self.in_menu.values()]
 
     def expect_calls_to_leave(self, node):
-        phones = [*self.callers, *self.callees, *self.in_menu.values()]
-        until(f"all calls have left {node}", lambda: all(phone.dialog.peer != node.sip_address for phone in phones))
+        until(f"all calls have left {node}", lambda: all(phone.dialog.peer != node.sip_address for phone in self.live_phones()))
         self.expect_audio()
 
     def hang_up(self):

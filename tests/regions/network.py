@@ -42,7 +42,8 @@ LIBC = ctypes.CDLL(None, use_errno=True)
 def require_namespaces():
     """Starts the program again with sudo if it needs to. Exits if hosts cannot be created: with an error only in CI."""
     if os.geteuid() != 0 and shutil.which("sudo") and subprocess.run(["sudo", "true"]).returncode == 0:
-        variables = [f"{name}={os.environ[name]}" for name in ("TANDEM", "BEFORE", "CI", "JOBS", "KEEP", "CALLS", "AGENTS") if name in os.environ]
+        names = ["TANDEM", "BEFORE", "OLD", "CI", "JOBS", "KEEP", "CALLS", "AGENTS"]
+        variables = [f"{name}={os.environ[name]}" for name in names if name in os.environ]
         os.execvp("sudo", ["sudo", "env", *variables, sys.executable, *sys.argv])
     os.environ["PATH"] += ":/usr/sbin"
     try:
