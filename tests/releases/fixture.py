@@ -17,11 +17,13 @@ from kit.wait import until
 
 CONFIG, DATA, BACKUP, ANSWERS = "node.toml", "data.tar.xz", "tandem.backup", "answers.json"
 NUMBER = "+15105550100"
+MENU_NUMBER = "+15105550102"
 TRUNK_USER, TRUNK_PASSWORD = "carrier", "password of the trunk"
 ACCOUNT_USER, ACCOUNT_PASSWORD = "anna", "password of the account"
 # As in node.toml. Nothing listens there while a fixture is written.
 WEBHOOK_ADDRESS = "127.0.0.1", 8000
 UNDELIVERED = {"filter": {"state": "failed"}}
+WITH_NOTICE = {"which": "ended", "reason": "prompt-failed"}
 AUDIO_PACKETS = 25
 # Makes an object so large that its changes are stored as deltas.
 LONG_TEXT = " ".join(f"word{index}" for index in range(200))
@@ -100,6 +102,42 @@ def add_compacted_history(node):
     return oldest
 
 
+def add_call_flow(node, outbound):
+    """Creates rules that lead to each other and one that dials out, and returns a policy test of the menu."""
+    def rule(name, attributes, **fields):
+        return {"dispatch_rule": {"name": name, "attributes": attributes, "rule": {"dispatch_rule_individual": {"room_prefix": "call"}}, **fields}}
+
+    def trunk_ids(**trunk):
+        return [node.api("SIP/CreateSIPInboundTrunk", {"trunk": trunk})["sip_trunk_id"]]
+
+    menu = {
+        "tandem.hours.open": "Mo-Fr 09:00-17:00; Dec 25 off",
+        "tandem.hours.time_zone": "Europe/Berlin",
+        "tandem.hours.closed": "rule:assistant",
+        # The fixture's call must reach the menu at any time of day.
+        "tandem.hours.override": "open",
+        "tandem.menu.prompt": "http://%s:%d/menu.wav?token=sealed" % WEBHOOK_ADDRESS,
+        "tandem.menu.timeout": "1s",
+        "tandem.menu.key.1": "rule:team",
+        "tandem.menu.key.2": "rule:goodbye",
+        "tandem.menu.otherwise": "rule:goodbye",
+    }
+    target = {"tandem.target_only": "true"}
+    ringing = {"tandem.ring.accounts": ACCOUNT_USER, "tandem.ring.fallback": "rule:assistant", "tandem.headers.pass": "User-to-User"}
+    waiting = {"tandem.wait.timeout": "10s", "tandem.wait.fallback": "rule:goodbye", "tandem.info.types": "text/plain"}
+    node.apply([
+        rule("goodbye", target | {"tandem.voice.twiml": "<Response><Hangup/></Response>"}),
+        rule("assistant", target | waiting, room_config={"agents": [{"agent_name": "assistant"}]}),
+        rule("team", target | ringing),
+        rule("menu", menu, trunk_ids=trunk_ids(name="menu", numbers=[MENU_NUMBER], info_types="none", early_media=False)),
+        rule("second number", {"tandem.route.forward": "rule:menu"}, trunk_ids=[node.write()]),
+        rule("dial-out", {"tandem.route.forward": "number:dialled", "tandem.route.trunk": outbound},
+             trunk_ids=trunk_ids(name="pbx", allowed_addresses=["192.0.2.4"])),
+    ])
+    caller = {"to": MENU_NUMBER, "at": "2027-03-01T10:00:00+01:00", "keys": "2"}
+    return {"name": "key 2 ends the call", "call": caller, "expect": {"target": "rule:goodbye"}}
+
+
 def add_objects(node):
     """Creates objects of every kind, changes one, and deletes one."""
     credentials = {"numbers": [NUMBER], "auth_username": TRUNK_USER, "auth_password": TRUNK_PASSWORD}
@@ -111,7 +149,7 @@ def add_objects(node):
         {"dispatch_rule": {"name": "conference", "trunk_ids": [node.write()], "priority": 2, "room_config": {"agents": [{"agent_name": "notes"}]},
                            "rule": {"dispatch_rule_direct": {"room_name": "conference", "pin": "4711"}}}},
         {"inbound_trunk": {"name": "over TLS", "numbers": ["+15105550101"], "tls_name": "sip.example.com"}},
-        {"outbound_trunk": {"name": "fixed", "address": "192.0.2.3", "numbers": [NUMBER], "source_ip": "192.0.2.100"}},
+        {"outbound_trunk": {"name": "fixed", "address": "192.0.2.3", "numbers": [NUMBER], "source_ip": "192.0.2.100", "info_types": "text/plain"}},
         {"route_set": {"name": "carriers", "routes": [{"prefix": "+49", "targets": [{"trunk_id": outbound}]}]}},
         {"country_route": {"country": "DE", "regions": ["eu"]}},
         {"webhook": {"url": "https://example.com/calls?token=sealed", "events": ["call-transferred"]}},
@@ -121,7 +159,7 @@ def add_objects(node):
     node.api("SIP/UpdateSIPInboundTrunk", {"sip_trunk_id": inbound, "update": {"metadata": "changed"}})
     node.api("SIP/DeleteSIPTrunk", {"sip_trunk_id": node.write()})
     test = {"name": "the carrier gets in", "call": {"to": NUMBER, "authenticated": True}, "expect": {"trunk": "in"}}
-    node.api("Admin/RequirePolicyTests", {"tests": [test]})
+    node.api("Admin/RequirePolicyTests", {"tests": [test, add_call_flow(node, outbound)]})
     node.api("Admin/CreateJoinToken", {"role": "gateway"})
 
 
@@ -130,8 +168,9 @@ def add_keys(node):
     editor = node.api("Admin/CreateKey", {"role": "editor", "limits": {"calls_per_day": 100}})
     node.api("Admin/RevokeKey", {"id": node.api("Admin/CreateKey", {"role": "viewer"})["key"]["id"]})
     limits = {"object_megabytes": 2, "log_megabytes_per_day": 3, "rule_work": 4000, "webhook_megabytes": 5, "metadata_megabytes": 6,
-              "concurrent_recordings": 7, "recording_megabytes": 800}
-    settings = {"name": "customer", "own_trunks": "operator-carriers", "carriers": {"values": ["carriers", "over TLS"]}, "limits": limits}
+              "concurrent_recordings": 7, "recording_megabytes": 800, "transcription_minutes_per_day": 9, "speech_characters_per_day": 10_000}
+    settings = {"name": "customer", "own_trunks": "operator-carriers", "carriers": {"values": ["carriers", "over TLS"]}, "limits": limits,
+                "transcription": "forbidden", "speech_server": "forbidden"}
     project = node.api("Admin/CreateProject", {"settings": settings})
     project_key = project["project"]["first_key"], project["secret"]
     trunk = {"name": "of the customer", "numbers": ["+15105550199"], "allowed_addresses": ["192.0.2.2"]}
@@ -151,13 +190,22 @@ def call_failing_application(node, callers):
                 dialog.gets("BYE")
 
 
+def call_menu(node):
+    """Leaves a record with a path, and with a notice that is not its reason."""
+    with Phone("+15105550195", node.sip_address) as phone:
+        phone.call(MENU_NUMBER).ends_with(200).gets("BYE")
+    (record,) = until("the call is found by its notice", lambda: node.api("Admin/ListCalls", WITH_NOTICE)["calls"])
+    assert record["path"], record
+
+
 def add_calls(node):
     """Leaves a registration, records with traces, a recording, an undelivered webhook, a tombstone in the feed, and an audit entry."""
     register(node)
     call(node, "wrong password", status=403)
     call(node)
     call_failing_application(node, ["+15105550197", "+15105550198"])
-    until("the webhook of each call fails", lambda: len(undelivered_webhooks(node)) == 4)
+    call_menu(node)
+    until("the webhook of each call fails", lambda: len(undelivered_webhooks(node)) == 5)
     until("the recording ends", lambda: node.api("Egress/ListEgress", {})["items"][0]["status"] == "EGRESS_COMPLETE")
     assert node.api("Admin/EraseCalls", {"number": "+15105550198"})["call_ids"]
 
@@ -177,6 +225,7 @@ def read_answers(node, keys, oldest_revision):
     # Statistics and usage are not asked for, because they expire after 400 days, whatever the settings.
     of_node = [
         exchange("Admin/ListCalls", which="all"),
+        exchange("Admin/ListCalls", **WITH_NOTICE),
         *(exchange("Admin/TraceCall", call=record["call_id"]) for record in node.calls("ended")),
         exchange("Admin/GetCallFeed"),
         # A billing program keeps its cursor during an upgrade.
