@@ -153,13 +153,19 @@ impl<R> Transfer<R> {
         self.statuses
     }
 
-    /// Lets another request for the same target share the outcome. A requester that joins after
-    /// [`TransferOutput::Finish`] is dropped with the transfer.
+    /// Whether this target has answered, and only the BYE is left. Another request for it has succeeded already.
+    #[must_use]
+    pub fn has_reached(&self, target: &str) -> bool {
+        matches!(self.state, State::Completed { .. }) && *self.target == *target
+    }
+
+    /// Lets another request for the same target share the outcome.
     ///
     /// # Errors
-    /// Returns the requester if it names another target, or if too many are waiting.
+    /// Returns the requester if it names another target, if too many are waiting, or if the outcome has been reported.
     pub fn join(&mut self, target: &str, requester: R) -> Result<(), R> {
-        if *self.target != *target || self.requesters.len() >= MAX_REQUESTERS {
+        let is_pending = matches!(self.state, State::Pending { .. });
+        if !is_pending || *self.target != *target || self.requesters.len() >= MAX_REQUESTERS {
             return Err(requester);
         }
         self.requesters.push(requester);

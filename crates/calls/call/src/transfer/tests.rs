@@ -141,6 +141,16 @@ fn requests_for_the_same_target_share_the_outcome() {
 }
 
 #[test]
+fn request_after_the_success_does_not_wait() {
+    let (mut transfer, began) = after(&[response(202)]);
+    assert!(!transfer.has_reached(TARGET));
+    transfer.handle_input(last(200), began);
+    assert!(transfer.has_reached(TARGET));
+    assert!(!transfer.has_reached("tel:+4940"));
+    assert_eq!(transfer.join(TARGET, 1), Err(1));
+}
+
+#[test]
 fn refused_scheme_is_repeated_once_within_the_timeout() {
     let chan_sip = TransferInput::Response(603, "Declined (Non sip: uri)".into());
     for refusal in [response(400), response(416), last(416), chan_sip] {

@@ -380,9 +380,8 @@ impl World {
             leg.peer.refers = 1;
             return;
         };
-        // The ringback has stopped with the outcome. A requester that joins after it is dropped, as NOTES.md of the
-        // gateway says, and any answer to it would fail the count.
-        if transfer.join(target, requester).is_err() || !leg.peer.hears_ringback {
+        // The gateway answers these requesters at once.
+        if transfer.has_reached(target) || transfer.join(target, requester).is_err() {
             self.expected_answers[requester] = 0;
         }
     }

@@ -54,7 +54,10 @@ impl OutgoingTransfer {
         let Some(pending) = last.filter(|last| !last.is_over()) else {
             return Some(order);
         };
-        if let Err(requester) = pending.join(&order.request.to, order.requester) {
+        if pending.has_reached(&order.request.to) {
+            // The requester may have disconnected.
+            let _ = order.requester.send(Ok(Transferred::Completed));
+        } else if let Err(requester) = pending.join(&order.request.to, order.requester) {
             // The requester may have disconnected.
             let _ = requester.send(Err(TransferError::Elsewhere));
         }
