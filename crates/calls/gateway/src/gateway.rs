@@ -425,7 +425,9 @@ impl Gateway {
                 let _ = requester.send(hand_over::leave_all(&ending, cx));
             }
             GatewayCommand::Ring(command) => ringing::handle_command(*command, cx),
-            GatewayCommand::ReferFinished(slot, outcome) => pending::finish(slot, outcome, cx),
+            GatewayCommand::ReferFinished(referrer, outcome) => {
+                pending::finish(referrer, outcome, cx);
+            }
             GatewayCommand::Move(order) => route::move_order(*order, cx),
             GatewayCommand::ChangeScript(order) => route::script_order(*order, cx),
             GatewayCommand::SensitiveInput(order) => route::sensitive_input_order(*order, cx),

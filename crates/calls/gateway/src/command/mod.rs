@@ -66,8 +66,8 @@ pub enum GatewayCommand {
     Transfer(Box<TransferOrder>),
     /// The looked-up targets of a call that a peer requested by REFER.
     Referred(Box<Referred>),
-    /// The target of a peer's REFER has answered or failed. The referrer in this slot may have ended.
-    ReferFinished(Slot, ReferOutcome),
+    /// The target of a peer's REFER has answered or failed. The referrer may have ended.
+    ReferFinished(Referrer, ReferOutcome),
     /// Look up hosts that peers name with this resolver.
     Resolver(Resolver),
     /// Monitor and register these outbound trunks, and no others. For the first thread only.
@@ -178,6 +178,14 @@ impl ScriptEvent {
     }
 }
 
+/// The call whose peer has sent a REFER.
+#[derive(Debug, Clone, Copy)]
+pub struct Referrer {
+    pub(crate) slot: Slot,
+    /// Tells the REFERs of one call apart. After a Replaces, the new peer may send one while the former target still rings.
+    pub(crate) sequence: u64,
+}
+
 /// The final status of the call that a peer has requested by REFER.
 #[derive(Debug, Clone, Copy)]
 pub struct ReferOutcome {
@@ -201,7 +209,7 @@ impl ReferOutcome {
 
     /// Sends the outcome to the call that has received the REFER. It goes through the queue even on the same thread,
     /// because that call may be handling an event now, and is out of the call table meanwhile.
-    pub(crate) fn post(self, referrer: Slot, sender: &CommandSender<GatewayCommand>) {
+    pub(crate) fn post(self, referrer: Referrer, sender: &CommandSender<GatewayCommand>) {
         sender.reply(GatewayCommand::ReferFinished(referrer, self));
     }
 }

@@ -15,7 +15,7 @@ use tandem_sip_proto::{Flow, ForkTarget, Invitation, ReferRequest, Replaces};
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use crate::slot::Slot;
+use super::Referrer;
 
 /// An outbound call for the SIP thread to place.
 #[derive(Debug)]
@@ -152,7 +152,7 @@ pub struct Referred {
 #[derive(Debug)]
 pub(crate) struct ReferTarget {
     /// The call whose peer sent the REFER.
-    pub(crate) referrer: Slot,
+    pub(crate) referrer: Referrer,
     pub(crate) refer_request: ReferRequest,
 }
 

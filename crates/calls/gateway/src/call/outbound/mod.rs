@@ -29,9 +29,9 @@ use tracing::Span;
 use self::attempts::TrunkAttempt;
 use self::offers::OfferedSessions;
 use self::redirect::Redirects;
+use crate::command::Referrer;
 use crate::command::orders::Requester;
 use crate::sip::invitation;
-use crate::slot::Slot;
 
 /// State of an outbound call.
 pub(crate) struct Outbound {
@@ -47,7 +47,7 @@ pub(crate) struct Outbound {
     /// Whether the current trunk has sent 180.
     has_rung: bool,
     /// The call whose peer has requested this one by REFER, until the answer.
-    referrer: Option<Slot>,
+    referrer: Option<Referrer>,
     /// For the target of a transfer, or a callee that rings in the room: its request to enter the room, until the room has answered.
     pub(super) pending_join: Option<Box<Join>>,
     /// Addresses of the trunk. Empty once another peer has replaced the callee.
@@ -90,7 +90,7 @@ impl Outbound {
     }
 
     /// The call whose peer has requested this one by REFER, and the status for it if this call ends without an answer.
-    pub(super) fn take_referrer(&mut self) -> Option<(Slot, u16)> {
+    pub(super) fn take_referrer(&mut self) -> Option<(Referrer, u16)> {
         let status = self.failure.as_ref().and_then(|why| why.sip_status);
         Some((self.referrer.take()?, status.unwrap_or(503)))
     }

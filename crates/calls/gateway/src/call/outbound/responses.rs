@@ -81,8 +81,8 @@ pub(crate) fn next_inputs(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opti
             return Some(Vec::from_iter(input));
         }
     };
-    if let Some(referrer) = referrer {
-        cx.with_call(referrer, |referrer, cx| {
+    if let Some(referrer) = referrer.filter(|referrer| cx.transfers.is_pending(*referrer)) {
+        cx.with_call(referrer.slot, |referrer, cx| {
             referrer.notify_referrer(status, cx)
         });
     }

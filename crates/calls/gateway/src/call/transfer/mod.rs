@@ -211,7 +211,8 @@ pub(super) fn handle_refer(
         Err(refused) => return refer.refuse_in_call(&call.id, &refused, cx.endpoint, cx.now),
     };
     let node = cx.node();
-    cx.transfers
+    let referrer = cx
+        .transfers
         .begin(call.profile(), &refer_request, &mut request, node);
     let contact = call.side.contact(call.peer.flow());
     let mut reply = Reply::new(202);
@@ -228,10 +229,10 @@ pub(super) fn handle_refer(
     call.notify_referrer(100, cx);
     // A call with a role is left to `tandem-outbound`, and another gateway may place it.
     if request.role.is_some() {
-        return pending::ring(call.slot, &call.id, request, cx);
+        return pending::ring(referrer, &call.id, request, cx);
     }
     let referral = ReferTarget {
-        referrer: call.slot,
+        referrer,
         refer_request,
     };
     refer_in::look_up_referred(referral, request, &resolver, cx.node());

@@ -12,20 +12,30 @@ use crate::call::CallContext;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::ringing::{self, bridge, emergency};
-use crate::command::ReferOutcome;
 use crate::command::orders::RoomBridge;
+use crate::command::{ReferOutcome, Referrer};
 use crate::slot::Slot;
 use crate::toll;
 
 /// How long a phone is called back.
 const CALL_BACK_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The transfers of one SIP thread, with the slot and the id of their referrer, which may have ended. Each has a call to its
-/// target, so the limits on calls bound them.
+/// The transfers of one SIP thread. Each has a call to its target, so the limits on calls bound them.
 #[derive(Default)]
-pub(crate) struct PendingTransfers(
-    HashMap<Slot, (CallId, PendingTransfer<RoomBridge, OutboundRequest>)>,
-);
+pub(crate) struct PendingTransfers {
+    /// By the slot of the referrer, which may have ended. A later REFER takes the place of an earlier one, because only one
+    /// of them may decide on the transferred party.
+    latest: HashMap<Slot, Pending>,
+    /// The sequence number of the last REFER.
+    sequence: u64,
+}
+
+struct Pending {
+    sequence: u64,
+    /// The id of the referrer.
+    id: CallId,
+    transfer: PendingTransfer<RoomBridge, OutboundRequest>,
+}
 
 impl PendingTransfers {
     /// Begins the transfer of a call to `target`, and marks that as its successor. [`finish`] must follow.
@@ -35,7 +45,7 @@ impl PendingTransfers {
         refer: &ReferRequest,
         target: &mut OutboundRequest,
         node: LocalNode<'_>,
-    ) {
+    ) -> Referrer {
         let mut redial = ringing::transfer::redial(call, refer, node);
         let mut call_back = ringing::transfer::call_back(call, CALL_BACK_TIMEOUT, node);
         let room = target.participant.room.clone();
@@ -54,8 +64,31 @@ impl PendingTransfers {
             bridge: RoomBridge::new(room, id, call.id.clone()),
             call_back,
         });
-        let transfer = PendingTransfer::new(redial, party);
-        self.0.insert(call.slot, (call.id.clone(), transfer));
+        self.sequence += 1;
+        let pending = Pending {
+            sequence: self.sequence,
+            id: call.id.clone(),
+            transfer: PendingTransfer::new(redial, party),
+        };
+        self.latest.insert(call.slot, pending);
+        Referrer {
+            slot: call.slot,
+            sequence: self.sequence,
+        }
+    }
+
+    /// Whether this REFER has no outcome yet, and is the latest of its call.
+    pub(crate) fn is_pending(&self, referrer: Referrer) -> bool {
+        self.latest
+            .get(&referrer.slot)
+            .is_some_and(|pending| pending.sequence == referrer.sequence)
+    }
+
+    fn take(&mut self, referrer: Referrer) -> Option<Pending> {
+        if !self.is_pending(referrer) {
+            return None;
+        }
+        self.latest.remove(&referrer.slot)
     }
 }
 
@@ -66,8 +99,8 @@ pub(super) fn transfers(call: CallProfile<'_>) -> u8 {
         .map_or(0, |request| request.limits.transfers)
 }
 
-/// Rings the target of the call in the slot `referrer` as a branch, which any gateway may place.
-pub(super) fn ring(referrer: Slot, id: &CallId, target: OutboundRequest, cx: &CallContext<'_>) {
+/// Rings the target of a REFER as a branch, which any gateway may place.
+pub(super) fn ring(referrer: Referrer, id: &CallId, target: OutboundRequest, cx: &CallContext<'_>) {
     let emergency_call = target.is_emergency.then(|| id.clone());
     if target.is_emergency {
         emergency::report_dialled(id, cx.services);
@@ -91,23 +124,27 @@ pub(super) fn ring(referrer: Slot, id: &CallId, target: OutboundRequest, cx: &Ca
 }
 
 /// Tells the referrer the final status of its target, or takes care of its other party if it has hung up.
-pub(crate) fn finish(referrer: Slot, outcome: ReferOutcome, cx: &mut CallContext<'_>) {
+pub(crate) fn finish(referrer: Referrer, outcome: ReferOutcome, cx: &mut CallContext<'_>) {
     let ReferOutcome { status, failure } = outcome;
-    let Some((id, transfer)) = cx.transfers.0.remove(&referrer) else {
+    let Some(mut pending) = cx.transfers.take(referrer) else {
         return;
     };
     let has_referrer = cx
         .calls
-        .get(referrer)
+        .get(referrer.slot)
         .is_some_and(|call| call.closing.is_none());
-    match transfer.handle_outcome(status, failure, has_referrer) {
+    match pending
+        .transfer
+        .handle_outcome(status, failure, has_referrer)
+    {
         None => {}
         Some(PendingStep::Redial(target, transfer)) => {
-            tracing::debug!(call = %id, "a consultation has ended, and its target is dialled again");
-            ring(referrer, &id, target, cx);
-            cx.transfers.0.insert(referrer, (id, transfer));
+            tracing::debug!(call = %pending.id, "a consultation has ended, and its target is dialled again");
+            ring(referrer, &pending.id, target, cx);
+            pending.transfer = transfer;
+            cx.transfers.latest.insert(referrer.slot, pending);
         }
-        Some(PendingStep::Notify(party)) => cx.with_call(referrer, |referrer, cx| {
+        Some(PendingStep::Notify(party)) => cx.with_call(referrer.slot, |referrer, cx| {
             referrer.referral.keep_party(party, cx.now);
             referrer.notify_referrer(status, cx);
         }),

@@ -259,7 +259,7 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
     let mut targets = referred.found.unwrap_or_default();
     targets.truncate(MAX_TARGETS);
     let id = referred.request.call.clone();
-    let referrer = referred.referral.referrer;
+    let referrer = referred.referral.referrer.slot;
     let span = cx
         .calls
         .get(referrer)

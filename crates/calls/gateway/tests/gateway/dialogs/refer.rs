@@ -154,6 +154,31 @@ fn failed_refer_keeps_call() {
 }
 
 #[test]
+fn new_peer_is_not_told_of_the_former_target() {
+    let mut scene = Scene::new();
+    assert_eq!(scene.caller.ask("REFER", 2, TO, "").status(), 202);
+    scene.next_notify();
+    let former = scene.invite();
+    let mut successor = ScriptedDialog::new(&scene.bench);
+    successor.call(&format!("{}\r\n", scene.caller.replaces()));
+    scene.caller.expect_bye();
+    scene.caller = successor;
+    let to = "Refer-To: <sip:+4930444@elsewhere.example>\r\n";
+    assert_eq!(scene.caller.ask("REFER", 2, to, "").status(), 202);
+    assert_eq!(scene.next_notify().0, "SIP/2.0 100 Trying");
+    let latest = scene.invite();
+
+    scene
+        .target
+        .answer_as(&former, (180, "t0"), &scene.contact(), "");
+    scene.target.answer_as(&former, (486, "t0"), "", "");
+    scene.target.expect_request("ACK");
+    scene.answer(&latest);
+
+    assert_eq!(scene.next_notify(), ("SIP/2.0 200 OK".to_owned(), true));
+}
+
+#[test]
 fn call_that_cannot_begin_frees_its_quota() {
     let scene = Scene::with_trunk(|trunk, bench| {
         // The gateway does not call itself, so this trunk has no address.
