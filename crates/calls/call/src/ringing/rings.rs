@@ -202,6 +202,11 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
 
     /// The result of [`Verdict::Transfer`].
     pub fn handle_move(&mut self, caller: K, target: B, progress: Move) {
+        if progress != Move::Failed {
+            // The caller will never reach the room of an earlier target, so that room cannot end it.
+            let earlier = self.moving.remove(caller);
+            self.outputs.extend(earlier.map(RingsOutput::Dismiss));
+        }
         match progress {
             Move::Done => {}
             Move::Pending => drop(self.moving.insert(caller, target)),

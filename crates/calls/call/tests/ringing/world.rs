@@ -132,8 +132,7 @@ impl World {
                 awaited.take_if(|(_, purpose)| *purpose == Purpose::Dial);
                 self.rings.handle_dial_end(slot);
             }
-            // A second transfer of a call that is still moving is left out: see "Open problems" in the gateway's notes.
-            6 | 7 if !self.rings.involves(slot) => self.ring(slot, Purpose::Transfer(())),
+            6 | 7 if self.rings.purpose(slot).is_none() => self.ring(slot, Purpose::Transfer(())),
             _ => self.enter_room(slot),
         }
         self.carry_out();
@@ -252,6 +251,7 @@ impl World {
             Move::Failed
         } else if self.rng.random_bool(0.5) {
             self.join_bridge(slot, Some(target));
+            self.callers[slot].target = None;
             Move::Done
         } else {
             self.join_bridge(slot, None);

@@ -159,6 +159,19 @@ fn target_is_dismissed_if_its_caller_ends_on_the_way() {
 }
 
 #[test]
+fn target_is_dismissed_if_its_caller_moves_on_to_another() {
+    for (progress, dismissed) in [
+        (Move::Done, "ann"),
+        (Move::Pending, "ann"),
+        (Move::Failed, "bob"),
+    ] {
+        let (mut bench, caller) = Bench::transferred(Move::Pending);
+        bench.rings.handle_move(caller, "bob", progress);
+        bench.expect(&[Dismiss(dismissed)]);
+    }
+}
+
+#[test]
 fn target_is_left_to_the_room_once_its_caller_is_there() {
     let (mut bench, caller) = Bench::transferred(Move::Pending);
     bench.rings.handle_entry(caller);
