@@ -38,6 +38,8 @@ pub struct InboundCall {
     callees: Callees,
     /// Whether the callees ring again and again, until the timeout of the wait.
     rings_again: bool,
+    /// Whether the present ring repeats an earlier one.
+    is_repeated_ring: bool,
     /// Between [`Input::Routing`] and [`Input::Routed`].
     is_routing: bool,
     /// Whether the caller has joined its room.
@@ -159,6 +161,7 @@ impl InboundCall {
             acked: true,
             callees: Callees::None,
             rings_again: false,
+            is_repeated_ring: false,
             is_routing: false,
             wait: Wait::default(),
             has_entered: false,
@@ -208,6 +211,7 @@ impl InboundCall {
     pub fn repeat_callees(&mut self) {
         self.expect_callees();
         self.rings_again = true;
+        self.is_repeated_ring = false;
     }
 
     /// Whether the caller waits for the callees of its rule, which ring or will ring again.
@@ -440,11 +444,12 @@ impl InboundCall {
                 self.answer()
             }
             RingOutcome::FellBack => {}
-            // Each further ring of a loop would add calls to it.
+            // A loop grows by new calls, and ends when their first ring is refused. A caller that has rung before is only
+            // one of many that wait, and tries again.
             RingOutcome::Failed(_, reason)
                 if self.rings_again
                     && self.wait.deadline().is_some()
-                    && reason != ReasonCode::LoopDetected =>
+                    && (reason != ReasonCode::LoopDetected || self.is_repeated_ring) =>
             {
                 self.callees = Callees::PausingUntil(now + RING_PAUSE);
             }
@@ -466,6 +471,7 @@ impl InboundCall {
         let is_waiting = matches!(self.state, State::Ringing { .. } | State::Active);
         if is_waiting && self.next_ring().is_some_and(|at| at <= now) {
             self.callees = Callees::Ringing { is_heard: false };
+            self.is_repeated_ring = true;
             self.outputs.push_back(Output::RingCallees);
         }
     }

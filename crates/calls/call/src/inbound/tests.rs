@@ -466,6 +466,17 @@ fn phones_do_not_ring_again_for_an_attended_caller_or_a_loop() {
 }
 
 #[test]
+fn waiting_caller_outlasts_the_limit_on_equal_calls() {
+    let mut script = queued(None);
+    script.after(BUSY);
+    assert_eq!(script.wait(RING_PAUSE), [Output::RingCallees]);
+
+    let looped = Input::Rung(RingOutcome::Failed(482, ReasonCode::LoopDetected));
+    assert_eq!(script.after(looped), []);
+    assert!(script.call.awaits_callees());
+}
+
+#[test]
 fn resumed_caller_keeps_its_timeout_and_its_phones() {
     let mut former = queued(Some("agent"));
     let waited = WAIT_TIMEOUT - RING_PAUSE - Duration::from_secs(1);
