@@ -113,7 +113,7 @@ pub use policy::{
     ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HeaderPolicy, HoursPolicy,
     HttpMethod, InheritedFields, MachineDetection, MachinePolicy, MenuPolicy, MenuPrompt,
     NotInherited, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent, StreamFormat, StreamSides,
-    StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent, attribute_errors,
+    StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent, attribute_errors, combine_fields,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use profile::{

@@ -441,6 +441,27 @@ fn only_named_and_harmless_fields_pass() {
     assert!(!String::from_utf8_lossy(invite.bytes()).contains("5550999"));
 }
 
+/// Lets the caller transfer itself to the account `bot` with this query, and returns the INVITE to the phone.
+fn refer_to_phone(query: &str) -> (Office, Message) {
+    let way = Way {
+        attributes: &[],
+        ..RING
+    };
+    let mut office = Office::start(&way, passing("User-to-User,X-*"));
+    office.caller.invite(CONTEXT);
+    office.caller.acknowledge_answer();
+    let refer_to = format!("Refer-To: <sip:bot@accounts?{query}>\r\n");
+    office.caller.send("REFER", 2, &refer_to);
+    let invite = office.phone.expect("INVITE");
+    (office, invite)
+}
+
+#[test]
+fn repeated_field_of_refer_to_keeps_all_values() {
+    let (_office, invite) = refer_to_phone("X-Case=8&x-case=9");
+    assert_eq!(field(&invite, "X-Case"), "8,9");
+}
+
 #[test]
 fn hidden_number_stays_hidden() {
     let mut office = Office::start(&FORWARD, passing("*"));

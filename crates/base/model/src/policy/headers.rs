@@ -220,6 +220,25 @@ impl InheritedFields {
     }
 }
 
+/// Joins the values of each repeated name with commas, which means the same (RFC 3261 §7.3.1). The headers of a trunk or a
+/// request hold one value for a name.
+#[must_use]
+pub fn combine_fields(
+    fields: impl IntoIterator<Item = (Box<str>, Box<str>)>,
+) -> Vec<(Box<str>, Box<str>)> {
+    let mut combined: Vec<(Box<str>, Box<str>)> = Vec::new();
+    for (name, value) in fields {
+        match combined
+            .iter_mut()
+            .find(|(own, _)| own.eq_ignore_ascii_case(&name))
+        {
+            Some((_, values)) => *values = format!("{values},{value}").into(),
+            None => combined.push((name, value)),
+        }
+    }
+    combined
+}
+
 fn patterns(list: &str) -> Result<Vec<Box<str>>, String> {
     let patterns: Vec<Box<str>> = list.split(',').map(|one| one.trim().into()).collect();
     if patterns.len() > MAX_PATTERNS {

@@ -15,7 +15,7 @@ mod voice;
 mod wait;
 
 pub use agent::AgentPolicy;
-pub use headers::{HeaderPolicy, InheritedFields, NotInherited};
+pub use headers::{HeaderPolicy, InheritedFields, NotInherited, combine_fields};
 pub use hours::HoursPolicy;
 pub use machine::{AnsweredBy, MachineDetection, MachinePolicy};
 pub use menu::{MenuPolicy, MenuPrompt};

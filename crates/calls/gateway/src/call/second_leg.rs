@@ -6,7 +6,7 @@
 
 use tandem_call_log::CallRecord;
 use tandem_catalog::ProjectCatalog;
-use tandem_model::{Attributes, Dialtone, InheritedFields, ReasonCode, RoomName};
+use tandem_model::{Attributes, Dialtone, InheritedFields, ReasonCode, RoomName, combine_fields};
 use tandem_outbound::{Dial, Inheritance, OutboundLimits, OutboundParticipant, OutboundRequest};
 use tandem_usage::CallOwner;
 
@@ -145,9 +145,10 @@ pub(super) fn set_referred_fields<'a>(
     fields: impl Iterator<Item = &'a (String, Vec<u8>)>,
     catalog: &ProjectCatalog,
 ) {
-    for (name, value) in fields {
-        if !is_field_of_a_trunk(name, dial, catalog) {
-            dial.set_header(name, &headers::text(value));
+    let fields = fields.map(|(name, value)| (Box::from(name.as_str()), headers::text(value)));
+    for (name, value) in combine_fields(fields) {
+        if !is_field_of_a_trunk(&name, dial, catalog) {
+            dial.set_header(&name, &value);
         }
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use percent_encoding::percent_decode_str;
 use tandem_model::{
     ACCOUNTS_TRUNK, CallId, ConferenceEventKind, ConferenceRole, MachineDetection, MachinePolicy,
-    PhoneNumber, StatusEvent, Timestamp,
+    PhoneNumber, StatusEvent, Timestamp, combine_fields,
 };
 
 use super::{Element, InvalidTwiml, MAX_SECONDS, recordings};
@@ -212,7 +212,7 @@ pub fn parse_address(uri: &str) -> Result<Address, String> {
     Ok(Address::Sip {
         user,
         server: server.into(),
-        headers,
+        headers: combine_fields(headers),
     })
 }
 

@@ -278,6 +278,14 @@ fn targets_of_refer() {
 }
 
 #[test]
+fn repeated_field_of_an_address_keeps_all_values() {
+    assert_eq!(
+        parse_address("sip:a@b?X-A=1&X-B=2&x-a=3"),
+        parse_address("sip:a@b?X-A=1,3&X-B=2")
+    );
+}
+
+#[test]
 fn entities_are_refused() {
     let text = r#"<!DOCTYPE Response [<!ENTITY a "b">]><Response><Say>&a;</Say></Response>"#;
     let fault = parse(text, None).expect_err("a DTD");
