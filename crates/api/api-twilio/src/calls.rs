@@ -15,7 +15,8 @@ use tandem_api_calls::{CallFinder, CallService, is_page_token};
 use tandem_call_log::{CallRecord, CallState};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{
-    ACCOUNTS_TRUNK, IdSuffix, OutboundTrunk, PhoneNumber, ReasonCode, RoomName, TrunkId,
+    ACCOUNTS_TRUNK, IdSuffix, OutboundTrunk, PhoneNumber, ReasonCode, RoomName, SipTransport,
+    TrunkId,
 };
 use tandem_outbound::{LocalGateway, ScriptRefusal, ScriptRequest, ScriptState};
 use tandem_rooms::Cluster;
@@ -76,9 +77,10 @@ impl Calls {
             Address::Sip {
                 user,
                 server,
+                needs_tls,
                 headers,
             } => {
-                let trunk = self.trunk_at(&server, &shown, key)?;
+                let trunk = self.trunk_at(&server, needs_tls, &shown, key)?;
                 // Twilio takes any name for a call to an address, so applications need not send a number.
                 if !self.may_show(&trunk.id, &shown) {
                     form.add_warning(
@@ -264,6 +266,7 @@ impl Calls {
     fn trunk_at(
         &self,
         server: &str,
+        needs_tls: bool,
         from: &PhoneNumber,
         key: &str,
     ) -> Result<Arc<OutboundTrunk>, ApiError> {
@@ -273,13 +276,15 @@ impl Calls {
             .outbound_trunks()
             .chain(catalog.lent_trunks())
             .filter(|trunk| is_same_server(server, &trunk.spec.address))
+            .filter(|trunk| !needs_tls || trunk.spec.transport == SipTransport::Tls)
             .min_by_key(|trunk| {
                 let is_listed = allowed.iter().any(|one| one == trunk.id.as_str());
                 (!is_listed, !self.may_show(&trunk.id, from))
             });
         chosen.cloned().ok_or_else(|| {
+            let tls = if needs_tls { " with TLS" } else { "" };
             TwilioCode::CallNotAllowed
-                .with_text(format!("To has the server {server:.80?}, which is the address of no outbound trunk: create a trunk with that address"))
+                .with_text(format!("To has the server {server:.80?}, which is the address of no outbound trunk{tls}: create a trunk with that address"))
                 .with("reason", ReasonCode::NoOutboundTrunk.code())
         })
     }

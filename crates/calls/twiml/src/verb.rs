@@ -292,6 +292,8 @@ pub enum Address {
         user: PhoneNumber,
         /// The host, with its port if the URI has one.
         server: Box<str>,
+        /// The URI has `sips:` or `transport=tls`, so only a trunk with TLS may carry the call (RFC 3261 §26.2.2).
+        needs_tls: bool,
         /// The `X-` and `User-to-User` fields of the URI's query.
         headers: Vec<(Box<str>, Box<str>)>,
     },

@@ -341,8 +341,10 @@ fn callee(callee: &Callee, urls: &mut UrlTable) -> String {
         Address::Sip {
             user,
             server,
+            needs_tls,
             headers,
         } => {
+            let scheme = if *needs_tls { "sips" } else { "sip" };
             let encoded = |text| utf8_percent_encode(text, NON_ALPHANUMERIC);
             let fields = headers
                 .iter()
@@ -350,7 +352,7 @@ fn callee(callee: &Callee, urls: &mut UrlTable) -> String {
             let query = Vec::from_iter(fields).join("&");
             (
                 "Sip",
-                format!("sip:{}@{server}?{query}", encoded(user.as_str())),
+                format!("{scheme}:{}@{server}?{query}", encoded(user.as_str())),
             )
         }
     };

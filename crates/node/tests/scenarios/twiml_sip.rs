@@ -199,6 +199,24 @@ fn refer_goes_on_at_the_standby_of_a_killed_gateway() {
 }
 
 #[test]
+fn sips_address_is_not_called_without_tls() {
+    let pbx = ScriptedAgent::new();
+    let dials = format!(
+        "<Dial><Sip>sips:secret@{0}</Sip></Dial><Dial><Sip>sip:desk@{0}</Sip></Dial>",
+        pbx.address
+    );
+    let site = Site::start(&[("/voice", &dials)]);
+    let trunk = json!({"address": pbx.address, "numbers": ["100"]});
+    site.node
+        .sip_api("CreateSIPOutboundTrunk", &json!({ "trunk": trunk }));
+    let phone = site.phone();
+    phone.invite(1, "");
+
+    let invite = pbx.expect("INVITE");
+    assert!(invite.0.request_uri().starts_with(b"sip:desk@"));
+}
+
+#[test]
 fn action_of_dial_gets_the_final_response() {
     let pbx = ScriptedAgent::new();
     let dial = |action| {

@@ -167,10 +167,11 @@ fn number(element: Element<'_>, text: &str) -> Result<PhoneNumber, InvalidTwiml>
     Ok(number)
 }
 
-/// Reads `sip:user@host:port;parameters?headers`. The trunk chooses the transport, so the parameters are dropped.
+/// Reads `sip:user@host:port;parameters?headers`. The trunk chooses the transport, so the parameters are dropped. Only a
+/// demand for TLS is kept, by `sips:` or `transport=tls`.
 ///
 /// # Errors
-/// The remedy, if the URI lacks its user or its host, or has a header field other than `X-` and `User-to-User`.
+/// The remedy, if the URI lacks its user or its host, demands TLS of an account, or has a header field other than `X-` and `User-to-User`.
 pub fn parse_address(uri: &str) -> Result<Address, String> {
     let malformed = || "write an address such as sip:user@pbx.example.com".to_owned();
     let (uri, query) = uri.split_once('?').unwrap_or((uri, ""));
@@ -180,12 +181,20 @@ pub fn parse_address(uri: &str) -> Result<Address, String> {
     let (user, server) = rest
         .and_then(|rest| rest.split_once('@'))
         .ok_or_else(malformed)?;
-    let server = server.split(';').next().unwrap_or_default();
+    let mut parts = server.split(';');
+    let server = parts.next().unwrap_or_default();
+    let needs_tls =
+        uri.starts_with("sips:") || parts.any(|part| part.eq_ignore_ascii_case("transport=tls"));
     let user = decoded(user);
     if user.is_empty() || server.is_empty() {
         return Err(malformed());
     }
     if server == ACCOUNTS_TRUNK {
+        if needs_tls {
+            return Err(
+                "write sip:USER@accounts, because each phone chooses its own transport".to_owned(),
+            );
+        }
         return Ok(Address::Account(user));
     }
     let headers = query
@@ -212,6 +221,7 @@ pub fn parse_address(uri: &str) -> Result<Address, String> {
     Ok(Address::Sip {
         user,
         server: server.into(),
+        needs_tls,
         headers: combine_fields(headers),
     })
 }

@@ -286,6 +286,23 @@ fn repeated_field_of_an_address_keeps_all_values() {
 }
 
 #[test]
+fn demand_for_tls_is_kept() {
+    for (uri, expected) in [
+        ("sips:a@b", true),
+        ("sip:a@b;lr;transport=TLS", true),
+        ("sip:a@b;transport=tcp", false),
+    ] {
+        assert!(
+            matches!(parse_address(uri), Ok(Address::Sip { needs_tls, .. }) if needs_tls == expected),
+            "{uri}"
+        );
+        let verbs = verbs(&format!("<Dial><Sip>{uri}</Sip></Dial>"));
+        assert_eq!(parse_saved(&write(&verbs)), Some(verbs));
+    }
+    assert!(parse_address("sips:ann@accounts").is_err());
+}
+
+#[test]
 fn entities_are_refused() {
     let text = r#"<!DOCTYPE Response [<!ENTITY a "b">]><Response><Say>&a;</Say></Response>"#;
     let fault = parse(text, None).expect_err("a DTD");

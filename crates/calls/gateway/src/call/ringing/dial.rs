@@ -103,10 +103,15 @@ fn explain_missing_callee(
             ReasonCode::AccountUnknown,
             format!("no account has the name {name:?}"),
         ),
-        Some(Address::Sip { server, .. }) => (
-            ReasonCode::NoOutboundTrunk,
-            format!("no outbound trunk that this call may use has the address {server:?}"),
-        ),
+        Some(Address::Sip {
+            server, needs_tls, ..
+        }) => {
+            let tls = if *needs_tls { " and TLS" } else { "" };
+            (
+                ReasonCode::NoOutboundTrunk,
+                format!("no outbound trunk that this call may use has the address {server:?}{tls}"),
+            )
+        }
         Some(Address::Number(_)) => (
             ReasonCode::NoOutboundTrunk,
             "the call has no outbound trunk that reaches the number".to_owned(),

@@ -1,8 +1,8 @@
 //! Builds the outbound calls of a TwiML `<Dial>`.
 
 use tandem_model::{
-    Attributes, ForwardingReason, MachinePolicy, PhoneNumber, RoutingPolicy, StatusEvent, TrunkId,
-    attribute,
+    Attributes, ForwardingReason, MachinePolicy, PhoneNumber, RoutingPolicy, SipTransport,
+    StatusEvent, TrunkId, attribute,
 };
 use tandem_outbound::{Dial, OutboundRequest};
 use tandem_twiml::{self as twiml, Address, Callee, is_same_server};
@@ -90,9 +90,10 @@ impl Callees<'_> {
             Address::Sip {
                 user,
                 server,
+                needs_tls,
                 headers,
             } => {
-                let mut request = self.number(user, &self.trunk_at(server)?)?;
+                let mut request = self.number(user, &self.trunk_at(server, *needs_tls)?)?;
                 // The operator's fields come last, and so win.
                 let of_trunk = std::mem::take(&mut request.dial.trunk.headers.literal);
                 request.dial.trunk.headers.literal =
@@ -109,7 +110,7 @@ impl Callees<'_> {
     }
 
     /// The outbound trunk with this address. No other server is called, so that the limits against fraud hold.
-    fn trunk_at(&self, server: &str) -> Option<TrunkId> {
+    fn trunk_at(&self, server: &str, needs_tls: bool) -> Option<TrunkId> {
         let is_allowed = |id: &TrunkId| {
             self.routing_callback()
                 .is_none_or(|policy| policy.trunk.as_ref() == Some(id))
@@ -117,6 +118,7 @@ impl Callees<'_> {
         self.catalog
             .outbound_trunks()
             .chain(self.catalog.lent_trunks())
+            .filter(|trunk| !needs_tls || trunk.spec.transport == SipTransport::Tls)
             .find(|trunk| is_same_server(server, &trunk.spec.address) && is_allowed(&trunk.id))
             .map(|trunk| trunk.id.clone())
     }
