@@ -8,7 +8,8 @@ use std::collections::{HashMap, HashSet};
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{account_attributes, emergency};
 use tandem_model::{
-    Account, AccountId, CallId, Forwarded, ForwardingReason, PhoneNumber, normalize,
+    Account, AccountId, CallId, Forwarded, ForwardingReason, InheritedFields, PhoneNumber,
+    normalize,
 };
 
 use crate::{OutboundRequest, OwnAddresses, TrunkRouter};
@@ -154,6 +155,8 @@ fn to_number(
     }
     owner.account = Some(forwarder.id.clone());
     owner.inherited = std::mem::replace(&mut owner.narrowed, options.allowed_destinations.clone());
+    // The settings of the trunk are about to replace the request's own fields.
+    request.inheritance.fields = fields_to_pass_on(&request);
     let dial = &mut request.dial;
     let caller = dial.from_number.clone();
     dial.use_trunk(trunk.with_first_number())?;
@@ -171,4 +174,26 @@ fn to_number(
         request.participant.identity = format!("sip_{}", dial.number.as_str()).into();
     }
     Some(request)
+}
+
+/// The own fields of a call to a phone, such as those of a Refer-To, and then its inherited ones. As inherited fields they
+/// yield to those of a trunk, and a lent trunk can leave them out.
+fn fields_to_pass_on(request: &OutboundRequest) -> InheritedFields {
+    let own = &request.dial.trunk.headers.literal;
+    let inherited = request
+        .inheritance
+        .fields
+        .iter()
+        .filter(|(name, _)| !own.keys().any(|other| other.eq_ignore_ascii_case(name)));
+    let mut fields = InheritedFields::default();
+    for (name, value) in own
+        .iter()
+        .map(|(name, value)| (&**name, &**value))
+        .chain(inherited)
+    {
+        if let Err(why) = fields.push(name, value) {
+            tracing::debug!(call = %request.call, ?why, "a forwarded call leaves out a header field");
+        }
+    }
+    fields
 }

@@ -463,6 +463,20 @@ fn repeated_field_of_refer_to_keeps_all_values() {
 }
 
 #[test]
+fn fields_of_refer_to_follow_a_forwarding() {
+    let (office, invite) = refer_to_phone("X-Case=8");
+    let contact = "Contact: <sip:+14155550122@pbx>\r\n";
+    office
+        .phone
+        .respond(&invite, "302 Moved Temporarily", contact);
+    let invite = office.centre.expect("INVITE");
+    assert_eq!(
+        ["User-to-User", "X-Case"].map(|name| field(&invite, name)),
+        ["00a1b2;encoding=hex", "8"]
+    );
+}
+
+#[test]
 fn hidden_number_stays_hidden() {
     let mut office = Office::start(&FORWARD, passing("*"));
     let invite = office.forward(&format!("Privacy: id\r\nX-Ani: 4155550111\r\n{CONTEXT}"));
