@@ -15,6 +15,8 @@ pub enum RingStep {
     All(Vec<OutboundRequest>),
     /// One of these calls to accounts: the first that is registered and not busy, else registered, else any.
     One(Vec<OutboundRequest>),
+    /// A call to an account, unless that is busy when the step begins.
+    IfIdle(Box<OutboundRequest>),
     /// A call to the number that takes a call which no phone has answered.
     Fallback(Box<OutboundRequest>),
     /// A call to the one phone of an account that has this instance (RFC 5627 §6.1).
@@ -26,14 +28,22 @@ impl RingStep {
     pub(crate) async fn calls(self, registry: &PhoneRegistry) -> Vec<OutboundRequest> {
         let candidates = match &self {
             Self::All(calls) | Self::One(calls) => &calls[..],
-            Self::Fallback(call) | Self::Instance(call, _) => std::slice::from_ref(&**call),
+            Self::IfIdle(call) | Self::Fallback(call) | Self::Instance(call, _) => {
+                std::slice::from_ref(&**call)
+            }
         };
         let accounts: Vec<_> = candidates.iter().filter_map(account_of).cloned().collect();
         // Without an answer, the phones that this node knows still ring.
         registry.look_up(&accounts).await;
         match self {
             Self::All(calls) => calls,
-            Self::Fallback(call) => vec![*call],
+            Self::IfIdle(call)
+                if account_of(&call)
+                    .is_some_and(|account| registry.presence(account).is_busy()) =>
+            {
+                Vec::new()
+            }
+            Self::IfIdle(call) | Self::Fallback(call) => vec![*call],
             Self::One(calls) => {
                 // `false` sorts first.
                 let best = calls.into_iter().min_by_key(|call| {

@@ -477,6 +477,30 @@ fn fields_of_refer_to_follow_a_forwarding() {
 }
 
 #[test]
+fn declined_waiting_caller_rings_the_next_account() {
+    let way = Way {
+        attributes: &[
+            ("ring.accounts", "bot,away"),
+            ("ring.strategy", "one"),
+            ("wait.timeout", "1m"),
+        ],
+        ..RING
+    };
+    let mut office = Office::start(&way, json!({}));
+    let mut colleague = Client::new(office.node.sip, "away");
+    assert_eq!(colleague.register(), 200);
+    let mut colleague = Peer::new(colleague.into_socket(), office.node.sip, CALLEE_HERTZ);
+    office.caller.invite("");
+
+    let invite = office.phone.expect("INVITE");
+    office.phone.respond(&invite, "603 Decline", "");
+
+    let invite = colleague.expect("INVITE");
+    colleague.answer(&invite);
+    office.caller.acknowledge_answer();
+}
+
+#[test]
 fn hidden_number_stays_hidden() {
     let mut office = Office::start(&FORWARD, passing("*"));
     let invite = office.forward(&format!("Privacy: id\r\nX-Ani: 4155550111\r\n{CONTEXT}"));

@@ -119,6 +119,10 @@ impl Callees<'_> {
         let mut steps: RingSteps = match policy.strategy {
             RingStrategy::All => vec![RingStep::All(calls.collect())],
             RingStrategy::InOrder => calls.map(alone).collect(),
+            // Otherwise each ring of a waiting caller would choose the same account, even if that never answers.
+            RingStrategy::One if self.call.rings_again() => {
+                calls.map(|call| RingStep::IfIdle(Box::new(call))).collect()
+            }
             RingStrategy::One => vec![RingStep::One(calls.collect())],
         };
         steps.extend(fallback);
