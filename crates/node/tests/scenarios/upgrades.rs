@@ -132,6 +132,26 @@ fn caller_without_ack_gets_a_bye_when_its_call_is_given_up() {
     expect_bye_without_ack(Duration::from_secs(6));
 }
 
+#[test]
+fn caller_without_ringing_and_ack_gets_a_bye() {
+    let data = tempfile::tempdir().expect("a folder");
+    let config = write_node_config(data.path(), "", "[failover]\nmax_outage = \"5s\"");
+    let node = Node::serve(&config);
+    node.sip_api("CreateSIPDispatchRule", &direct("desk", ""));
+    let anna = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    anna.invite(1, "");
+    anna.expect_status(200);
+    expect_copies(node.http, "owner", 1);
+    // Two retransmissions, by which time the copy is on the disk.
+    anna.expect_status(200);
+    anna.expect_status(200);
+    drop(node);
+
+    let _node = Node::serve(&config);
+    let bye = anna.expect("BYE", is_request(Method::Bye));
+    assert!(reason(&bye).contains("node-lost"));
+}
+
 fn expect_bye_without_ack(outage: Duration) {
     let data = tempfile::tempdir().expect("a folder");
     let config = write_node_config(data.path(), "", "[failover]\nmax_outage = \"5s\"");

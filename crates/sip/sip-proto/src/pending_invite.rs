@@ -5,7 +5,8 @@ use crate::{Flow, SavedDialog};
 /// A received or sent INVITE without a final response, as another process needs it to end the call.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PendingInvite {
-    /// The INVITE, with only the fields that a refusal or a CANCEL repeats (RFC 3261 §8.2.6.2, §9.1).
+    /// The INVITE, with only the fields that a refusal or a CANCEL repeats (RFC 3261 §8.2.6.2, §9.1). Empty for a
+    /// received INVITE that was saved only after our 200.
     pub head: Bytes,
     /// The flow to the peer. The other process replaces it with one of its own.
     pub flow: Flow,

@@ -10,12 +10,13 @@ use tandem_failover_io::{FloatingPort, PortState, Saved};
 use tandem_model::CallId;
 use tandem_outbound::{CallChange, SaveOutcome};
 use tandem_rtp_proto::Trust;
-use tandem_sip_proto::{Endpoint, Flow};
+use tandem_sip_proto::{Endpoint, Flow, PendingInvite};
 
 use super::audio::PeerMedia;
 use super::is_established;
 use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
+use crate::call::options::CallProfile;
 use crate::call::{CallContext, LiveCall, Side, next_hop};
 use crate::config::GatewayConfig;
 use crate::saved_call::{RingingCall, outline, to_wire};
@@ -109,12 +110,8 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
         is_ringing,
         cx.config,
     );
-    // At a floating address, a caller that has missed the 200 repeats its INVITE to the next gateway, which must end this call.
-    if is_ringing && call.is_answered() && floating_port.is_none() {
-        return false;
-    }
     let state = if is_ringing {
-        ringing_state(&call.id, &call.side, cx.endpoint, cx.node())
+        ringing_state(call.profile(), cx.endpoint, cx.node())
     } else {
         call.save(cx.node(), cx.now).map(to_wire::call)
     };
@@ -173,18 +170,24 @@ fn floating_port(
 }
 
 /// `None` if the call has no record.
-fn ringing_state(
-    call: &CallId,
-    side: &Side,
-    endpoint: &Endpoint,
-    node: LocalNode<'_>,
-) -> Option<Bytes> {
-    let mut record = node.services.plane.calls().get(call)?;
+fn ringing_state(call: CallProfile<'_>, endpoint: &Endpoint, node: LocalNode<'_>) -> Option<Bytes> {
+    let mut record = node.services.plane.calls().get(call.id)?;
     // An answer that the caller has not confirmed must not be billed.
     record.times.answered = None;
-    let (ringing, caller_host) = match side {
+    let (ringing, caller_host) = match call.side {
         Side::Inbound(inbound) => {
-            let invite = inbound.invite.and_then(|tx| endpoint.received_invite(tx));
+            // The endpoint forgets an INVITE with its 200. Without a head, the caller gets a BYE and no 503.
+            let answered = || {
+                call.is_answered.then(|| PendingInvite {
+                    head: Bytes::new(),
+                    flow: call.flow,
+                    early: vec![inbound.dialog.save()],
+                })
+            };
+            let invite = inbound
+                .invite
+                .and_then(|tx| endpoint.received_invite(tx))
+                .or_else(answered);
             let ringing = RingingCall {
                 record,
                 request: None,
