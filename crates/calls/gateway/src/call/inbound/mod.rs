@@ -308,18 +308,23 @@ impl LiveCall {
         }
     }
 
-    /// Treats the first media from an account's phone as its ACK. pyVoIP writes a random tag into its ACK, so its calls
-    /// would end after 32 s. Other callers need the real ACK, which proves their address.
+    /// Takes the first media of a caller with a password or a listed address as proof that it has received the 200, so that
+    /// another gateway can continue the call even if the ACK is lost. Other callers need the ACK, which proves their address.
+    ///
+    /// For an account's phone, the media also replaces the ACK. pyVoIP writes a random tag into its ACK, so its calls
+    /// would end after 32 s.
     pub(super) fn confirm_by_media(&mut self, cx: &mut CallContext<'_>) {
-        if self.info.account.is_some()
-            && self.final_status == 200
+        if self.final_status == 200
             && !self.media.session().is_offering()
             && let Some(invite) = self.side.received_invite()
             && cx.calls.awaits_first_ack(&self.side)
+            && self.profile().is_admitted()
         {
-            let is_admitted = self.profile().is_admitted();
-            self.media
-                .confirm(is_admitted, self.peer.flow(), cx.services);
+            self.media.confirm(true, self.peer.flow(), cx.services);
+            if self.info.account.is_none() {
+                // Saves the call as an established one.
+                return self.drive(cx);
+            }
             // Stops the retransmissions of the 200.
             cx.endpoint.abandon(invite);
             cx.calls.end_ack_wait(invite);

@@ -153,6 +153,22 @@ fn rtp_verifies_caller_before_ack() {
 }
 
 #[test]
+fn listed_caller_that_is_heard_can_move_without_its_ack() {
+    let bench = Bench::new();
+    bench.list_network("127.0.0.9");
+    let rtp = RtpSocket::at(CALLER);
+    let mut phone = ScriptedDialog::at(&bench, CALLER);
+    let media = invite(&mut phone, &rtp.sdp("IP4 127.0.0.9"));
+    rtp.send_pcmu(media, 1);
+
+    // Waits until the call is saved as one that another gateway can continue.
+    bench.during_hand_over(|| {});
+
+    phone.send(&phone.request("ACK", 1, "", ""));
+    assert_eq!(phone.ask("BYE", 2, "", "").status(), 200);
+}
+
+#[test]
 fn admitted_caller_may_name_any_media_host() {
     let bench = Bench::new();
     let address = AllowedAddress::try_new("127.0.0.9").expect("an address");
