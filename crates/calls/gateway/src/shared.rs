@@ -9,7 +9,7 @@ use tandem_tasks::lock;
 
 use crate::leg_admission::LegAdmission;
 use crate::panic_throttle::PanicThrottle;
-use crate::recent_ids::RecentIds;
+use crate::recent_ids::{RecentIds, RecentInvites};
 use crate::trunks::monitor::TrunkMonitor;
 
 /// The number of calls of the node, their admission, and its trunk monitor. Also the latest calls that matter to the
@@ -18,7 +18,7 @@ pub(crate) struct Shared {
     calls: AtomicUsize,
     legs: LegAdmission,
     panics: PanicThrottle,
-    floating_invites: RecentIds,
+    floating_invites: RecentInvites,
     lost_callers: RecentIds,
     /// Probes and registers outbound trunks. The first SIP thread sends these requests, and the other threads only read
     /// the results.
@@ -31,7 +31,7 @@ impl Shared {
             calls: AtomicUsize::new(0),
             legs,
             panics: PanicThrottle::default(),
-            floating_invites: RecentIds::default(),
+            floating_invites: RecentInvites::default(),
             lost_callers: RecentIds::default(),
             trunk_monitor: Mutex::new(trunk_monitor),
         }
@@ -59,8 +59,8 @@ impl Shared {
         &self.panics
     }
 
-    /// The Call-IDs of the INVITEs that this gateway has admitted at floating addresses.
-    pub(crate) fn floating_invites(&self) -> &RecentIds {
+    /// The INVITEs that this gateway has admitted at floating addresses.
+    pub(crate) fn floating_invites(&self) -> &RecentInvites {
         &self.floating_invites
     }
 

@@ -111,7 +111,11 @@ fn end_or_wait(mut call: RingingCall, deadline: Instant, cx: &mut CallContext<'_
 
 /// Whether the caller has sent its INVITE again, and that has begun a call at this gateway.
 fn is_repeated(call: &RingingCall, shared: &Shared) -> bool {
-    call.request.is_none() && shared.floating_invites().contains(&call.record.sip_call_id)
+    let head = call.invites.first().map(|invite| &invite.head);
+    call.request.is_none()
+        && shared
+            .floating_invites()
+            .contains(&call.record.sip_call_id, head)
 }
 
 /// Whether an outbound call rings for a caller that this gateway has ended.

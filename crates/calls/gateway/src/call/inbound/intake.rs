@@ -486,9 +486,7 @@ impl Intake<'_> {
             .local_floating_ip(prepared.media.local().ip())
             .is_some()
         {
-            cx.shared
-                .floating_invites()
-                .insert(&headers::text(sip_call_id));
+            cx.shared.floating_invites().insert(self.invite);
         }
         let config = call_config(trunk, asks_pin, self.flow, cx);
         let call = NewCall {
