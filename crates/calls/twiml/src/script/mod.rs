@@ -202,6 +202,12 @@ impl Script {
     /// `<Dial>`, `<Refer>`, `<Record>` or `<ConversationRelay>`.
     #[must_use]
     pub fn finish(mut self) -> Vec<Action> {
+        // The peer of a transfer may hang up during a take-over, before the saved verbs run again.
+        if self.is_resuming
+            && let Some(Verb::Refer(refer)) = self.verbs.iter().find(|verb| !is_saved_first(verb))
+        {
+            self.step = Step::Referring(refer.clone());
+        }
         self.report_interruption(true);
         self.interrupt();
         self.actions.into()
@@ -240,11 +246,7 @@ impl Script {
     fn run(&mut self, verb: Verb, now: Instant) {
         self.note_verb(&verb);
         let is_continued = self.is_resuming;
-        // A saved script has these first, and then the verb that was running.
-        self.is_resuming &= matches!(
-            verb,
-            Verb::Screen | Verb::Start(_) | Verb::StartRecording(_)
-        );
+        self.is_resuming &= is_saved_first(&verb);
         let follows_speech = std::mem::take(&mut self.follows_speech);
         if verb.needs_answer() {
             self.attend(true);
@@ -733,4 +735,12 @@ impl Script {
             self.fetches = 0;
         }
     }
+}
+
+/// Whether a saved script has this verb before the one that was running.
+fn is_saved_first(verb: &Verb) -> bool {
+    matches!(
+        verb,
+        Verb::Screen | Verb::Start(_) | Verb::StartRecording(_)
+    )
 }

@@ -83,6 +83,20 @@ fn accepted_refer_is_not_sent_again_after_a_take_over() {
 }
 
 #[test]
+fn hangup_during_a_take_over_reports_only_a_running_refer() {
+    let finish_resumed = |call: &Call| Script::resumed(call.script.save(call.now)).finish();
+    let mut call = Call::answered(&[START, WITH_ACTION]);
+    call.notify(Some(100), None);
+
+    let actions = finish_resumed(&call);
+    assert!(
+        matches!(&actions[..], [Action::Notify(_, trigger)] if short(trigger) == "in-progress"),
+        "{actions:?}"
+    );
+    assert!(finish_resumed(&Call::answered(&[SORRY, WITH_ACTION])).is_empty());
+}
+
+#[test]
 fn call_that_a_refer_has_moved_stays() {
     let mut call = Call::answered(&[WITH_ACTION, SORRY]);
 
