@@ -52,7 +52,7 @@ pub use audit::{AuditEntry, AuditedAction};
 pub use catalog::ProjectCatalog;
 pub use catalog::cluster::ClusterCatalog;
 pub use catalog::projects::Projects;
-pub use catalog::targets::{InvalidTarget, rule_targets};
+pub use catalog::targets::{InvalidTarget, rule_targets, twiml_targets};
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,

@@ -34,7 +34,7 @@ fn generated_code_is_current() {
 }
 
 /// Settings in attributes, as beginnings of `name=value`. A release that does not know one would store and ignore it.
-const ATTRIBUTE_SETTINGS: [&str; 15] = [
+const ATTRIBUTE_SETTINGS: [&str; 16] = [
     "tandem.ring.",
     "tandem.wait.fallback=account:",
     "tandem.route.",
@@ -50,6 +50,7 @@ const ATTRIBUTE_SETTINGS: [&str; 15] = [
     "tandem.ring.fallback=rule:",
     "tandem.route.forward=rule:",
     "tandem.wait.fallback=rule:",
+    "tandem.voice.twiml=rule:",
 ];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.

@@ -112,14 +112,24 @@ pub fn rule_targets(spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
     let of_policies = spec
         .exits()
         .filter_map(|(exit, target)| Some((exit, target.rule()?.into())));
-    // Most documents name no rule, and need not be parsed.
     let of_twiml = spec
         .attributes
         .get(attribute::VOICE_TWIML)
+        .into_iter()
+        .flat_map(|text| twiml_targets(text))
+        .map(|name| (RuleExit::Twiml, name));
+    of_policies.chain(of_twiml).collect()
+}
+
+/// The names after `rule:` in the `<Redirect>` verbs of a document.
+#[must_use]
+pub fn twiml_targets(text: &str) -> Vec<Box<str>> {
+    // Most documents name no rule, and need not be parsed.
+    Some(text)
         .filter(|text| text.contains(Fallback::RULE_PREFIX))
         .and_then(|text| tandem_twiml::parse(text, None).ok())
         .into_iter()
         .flat_map(|document| document.verbs)
-        .filter_map(|verb| Some((RuleExit::Twiml, verb.rule()?.into())));
-    of_policies.chain(of_twiml).collect()
+        .filter_map(|verb| verb.rule().map(Box::from))
+        .collect()
 }

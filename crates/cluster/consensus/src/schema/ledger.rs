@@ -10,13 +10,16 @@
 //! content = "message:" type | "enum:" type | "text:" type | "-"
 //! ```
 //!
-//! The keys of the type `Attribute` are beginnings of `name=value`, for settings that are stored as attributes.
+//! The keys of the type `Attribute` are beginnings of `name=value`, for settings that are stored as attributes. TwiML that
+//! redirects to a rule counts as the value `rule:`.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use prost::Message as _;
 use prost::encoding::decode_varint;
+use tandem_catalog::twiml_targets;
+use tandem_model::{Fallback, attribute};
 
 use super::SchemaLevel;
 use crate::codec::{FieldType, take_field};
@@ -101,7 +104,15 @@ impl Ledger {
     }
 
     fn check_attribute(&self, pair: &MapEntry, reader: SchemaLevel) -> Result<(), &'static str> {
-        let text = format!("{}={}", pair.key, pair.value);
+        // The verb may stand anywhere in its document, so no beginning of the text shows it.
+        let names_rule =
+            pair.key == attribute::VOICE_TWIML && !twiml_targets(&pair.value).is_empty();
+        let value = if names_rule {
+            Fallback::RULE_PREFIX
+        } else {
+            pair.value.as_str()
+        };
+        let text = format!("{}={value}", pair.key);
         let mut settings = self.lines.get("Attribute").into_iter().flatten();
         let too_new =
             settings.find(|(prefix, line)| line.level > reader && text.starts_with(**prefix));
@@ -167,6 +178,24 @@ mod tests {
         assert_eq!(check("room:a", 2), Ok(()));
         assert_eq!(check("account:a", 2), Err("accounts"));
         assert_eq!(check("account:a", 3), Ok(()));
+    }
+
+    #[test]
+    fn redirect_to_a_rule_has_a_level() {
+        let setting = "tandem.voice.twiml=rule:";
+        let level = LEDGER.lines["Attribute"][setting].level;
+        let former = SchemaLevel(level.0 - 1);
+        let check = |verbs: &str, reader| {
+            let entry = MapEntry {
+                key: attribute::VOICE_TWIML.into(),
+                value: format!("<Response>{verbs}</Response>"),
+            };
+            LEDGER.check_attribute(&entry, reader)
+        };
+        let redirect = "<Say>Hello</Say><Redirect> rule:sales </Redirect>";
+        assert_eq!(check(redirect, former), Err(setting));
+        assert_eq!(check(redirect, level), Ok(()));
+        assert_eq!(check("<Say>rule: be kind</Say>", former), Ok(()));
     }
 
     #[test]
