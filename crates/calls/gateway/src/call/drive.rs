@@ -10,7 +10,7 @@
 
 use std::time::Instant;
 
-use tandem_call::{CallStatus, Input, Output};
+use tandem_call::{CallStatus, Input, Output, PinPrompt};
 use tandem_call_log::{CallEvent, CallRecord, CallState};
 use tandem_model::{
     AnsweredBy, DtmfMethod, ProjectId, ReasonCode, RuleExit, SpeechEvent, StatusEvent, attribute,
@@ -238,11 +238,7 @@ impl LiveCall {
                 fail_point("hang-up", &self.id);
                 self.send_bye(reason, cx);
             }
-            Output::Play(prompt) => {
-                // The former room of a call that continues at another rule would hear its PIN, and record it.
-                redispatch::leave_room(self, cx.services);
-                self.media.play(prompt, cx.node());
-            }
+            Output::Play(prompt) => self.play_pin_prompt(prompt, cx),
             Output::CheckPin(pin) => {
                 return Some(Input::PinChecked(self.check_pin(pin.as_deref(), cx)));
             }
@@ -300,6 +296,17 @@ impl LiveCall {
             Output::Release(reason) => self.release(reason, cx),
         }
         None
+    }
+
+    fn play_pin_prompt(&mut self, prompt: PinPrompt, cx: &CallContext<'_>) {
+        // The former room of a call that continues at another rule would hear its PIN, and record it.
+        redispatch::leave_room(self, cx.services);
+        // So would the recordings and listeners of the leg itself, which outlast that room.
+        let is_secret = prompt != PinPrompt::Joining || self.info.sensitive_inputs.is_active();
+        self.media.with_leg(cx.services, |media, leg| {
+            media.set_sensitive(leg, is_secret)
+        });
+        self.media.play(prompt, cx.node());
     }
 
     fn cancel(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {

@@ -4,7 +4,7 @@ use serde_json::json;
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::{Bot, BotStream, Phone, talk, until};
 
-use super::{CALLER_TONE, FRAME, decode_pcmu, expect_conversation, rule};
+use super::{CALLER_TONE, Desk, FRAME, decode_pcmu, expect_conversation, rule};
 use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::support::{post, twirp_write};
 use crate::twilio::live_call;
@@ -73,4 +73,38 @@ fn nothing_leaks_when_the_gateway_is_killed() {
     expect_conversation(&mut phone, &second);
     phone.dial("7");
     assert_eq!(second.expect("dtmf")["dtmf"]["digit"], "7");
+}
+
+#[test]
+fn pin_of_a_target_reaches_no_listener() {
+    let desk = Desk::with_limits("");
+    let bot = Bot::start();
+    let target = json!({"dispatch_rule": {
+        "name": "board", "rule": {"dispatchRuleDirect": {"roomName": "board", "pin": "1"}},
+        "attributes": {"tandem.target_only": "true"},
+    }});
+    desk.node.sip_api("CreateSIPDispatchRule", &target);
+    let menu = json!({
+        "tandem.menu.prompt": "Press 1.", "tandem.menu.key.1": "rule:board", "tandem.menu.timeout": "30s",
+        "tandem.stream.url": bot.url(), "tandem.stream.listen": "inbound",
+    });
+    let mut phone = desk.call("100", Codec::Pcmu, &menu);
+    let stream = bot.stream();
+    let talk_until_heard = |phone: &mut Phone, start: usize| {
+        until("the listener hears the caller", || {
+            talk(&mut [&mut *phone], 15 * FRAME);
+            (!is_silent(&stream.audio("inbound")[start..])).then_some(())
+        });
+    };
+    talk_until_heard(&mut phone, 0);
+
+    phone.dial("1");
+    // Audio from before the prompt is still on its way.
+    talk(&mut [&mut phone], 50 * FRAME);
+    let start = stream.audio("inbound").len();
+    talk(&mut [&mut phone], 25 * FRAME);
+    assert!(is_silent(&stream.audio("inbound")[start..]));
+
+    phone.dial("1#");
+    talk_until_heard(&mut phone, start);
 }
