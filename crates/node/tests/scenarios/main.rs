@@ -11,6 +11,7 @@ mod audit;
 mod backup;
 mod baresip;
 mod buckets;
+mod call_flows;
 mod call_moves;
 mod caller_codecs;
 mod carrier_media;

@@ -570,12 +570,13 @@ impl LiveCall {
         self.parts.details.finish(entry, report.as_ref());
         count_attempt(entry);
         count_application(entry, self.profile().application_name().as_deref());
-        if let Some(policy) = self.profile().voice_policy() {
+        let policy = self.profile().voice_policy();
+        if self.status_callbacks.has_url(policy.as_ref()) {
             self.status_callbacks.report(
                 StatusEvent::Completed,
-                &policy,
+                policy.as_ref(),
                 entry,
-                self.script.words(&self.side),
+                &self.script.words(&self.side),
                 services,
             );
         }
@@ -584,14 +585,14 @@ impl LiveCall {
     /// Sends the status callback for an event that the call's record has, if its rule or request asks for that.
     pub(super) fn report_status(&mut self, event: StatusEvent, services: &Services) {
         let policy = self.profile().voice_policy();
-        if let Some(policy) = policy.filter(|policy| policy.status_url.is_some())
+        if self.status_callbacks.has_url(policy.as_ref())
             && let Some(record) = services.plane.calls().get(&self.id)
         {
             self.status_callbacks.report(
                 event,
-                &policy,
+                policy.as_ref(),
                 &record,
-                self.script.words(&self.side),
+                &self.script.words(&self.side),
                 services,
             );
         }

@@ -74,6 +74,7 @@ impl LiveCall {
             // It keeps the session timer and the participant until the peer has accepted this process.
             failover,
             final_status: 200,
+            status_callbacks: StatusCallbacks::restore(&saved.record, node.services),
             ..Self::new(slot, call)
         };
         for part in restored.parts.iter_mut() {

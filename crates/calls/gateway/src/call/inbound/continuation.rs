@@ -162,6 +162,7 @@ fn continue_at(
     });
     let asks_pin = next.spec.pin.is_some();
     let former = std::mem::replace(&mut inbound.rule, plane.vault().open_rule(&next));
+    call.status_callbacks.leave_rule(&former);
     inbound.routing = CallRouting::from_target(&next);
     if call.state_machine.is_answered() {
         inbound.agent_timeout = agent_timeout(inbound.trunk.as_deref(), cx.config);
