@@ -55,3 +55,26 @@ fn status_callbacks_of_all_rules_learn_the_end() {
     call(&node).bye();
     expect_ends();
 }
+
+#[test]
+fn keys_after_a_pin_reach_the_menus() {
+    let data = tempfile::tempdir().expect("a folder");
+    let application = Application::start(&[("/sales", "")]);
+    let node = Node::start(data.path(), &[]);
+    add_target(
+        &node,
+        "sales",
+        json!({"tandem.voice.url": application.url("/sales")}),
+    );
+    let second = json!({"tandem.menu.prompt": "Press 2.", "tandem.menu.key.2": "rule:sales"});
+    add_target(&node, "second", second);
+    let first = json!({"tandem.menu.prompt": "Press 1.", "tandem.menu.key.1": "rule:second"});
+    let mut first = rule("100", &first);
+    first["dispatch_rule"]["rule"]["dispatchRuleIndividual"]["pin"] = "7".into();
+    node.sip_api("CreateSIPDispatchRule", &first);
+
+    let mut anna = call(&node);
+    anna.dial("7##12");
+
+    application.expect("/sales");
+}

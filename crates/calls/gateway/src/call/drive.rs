@@ -306,6 +306,7 @@ impl LiveCall {
         self.media.with_leg(cx.services, |media, leg| {
             media.set_sensitive(leg, is_secret)
         });
+        self.script.forget_early_keys();
         self.media.play(prompt, cx.node());
     }
 

@@ -3,7 +3,7 @@
 //! A *media leg* is the call's RTP stream on a media thread. A *key* is a DTMF digit.
 
 use tandem_audio::Prompt;
-use tandem_call::{Input, PinPrompt};
+use tandem_call::{Call, Input, PinPrompt};
 use tandem_call_log::CallEvent;
 use tandem_model::ReasonCode;
 use tandem_rooms::Key;
@@ -153,6 +153,9 @@ fn handle_key(call: &mut LiveCall, source: DtmfSource, key: char, cx: &mut CallC
             .plane
             .calls()
             .tell(&call.id, CallEvent::Dtmf(key));
+    }
+    if matches!(&call.state_machine, Call::Inbound(inbound) if inbound.has_passed_pin()) {
+        call.script.keep_early_key(key);
     }
     call.feed(Input::Digit(key), cx);
 }

@@ -153,6 +153,12 @@ impl Script {
         matches!(self.step, Step::Dialling(_))
     }
 
+    /// Whether the menu of the call's rule waits for a key.
+    #[must_use]
+    pub fn is_in_menu(&self) -> bool {
+        matches!(&self.step, Step::Gathering(gathering) if !gathering.verb.menu_keys.is_empty())
+    }
+
     /// Whether the pending [`Action::Fetch`] is for verbs that an API client has named. If it fails, the present verbs go on.
     #[must_use]
     pub fn awaits_replacement(&self) -> bool {

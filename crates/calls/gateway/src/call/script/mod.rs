@@ -19,6 +19,7 @@ mod streams;
 mod transcription;
 mod webhook;
 
+use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
@@ -53,6 +54,9 @@ use crate::saved_call::SavedScript;
 use crate::services::Services;
 use crate::timeline::{SpokenWords, Timeline};
 
+/// The most keys that a caller dials ahead: one for each level of menus.
+const MAX_EARLY_KEYS: usize = 8;
+
 /// Refuses verbs that cannot run with the limits of their owner.
 pub(super) type DocumentCheck =
     fn(CallProfile<'_>, &Document, &CallOwner, LocalNode<'_>) -> Result<(), ScriptError>;
@@ -66,6 +70,8 @@ pub(crate) struct CallScript {
     digits: Digits,
     /// Outlasts the verbs, for the last status callback. Most calls never need it.
     words: OnceLock<SpokenWords>,
+    /// The keys that the caller has dialled on its way to a menu. Like all keys, they are not saved.
+    early_keys: VecDeque<char>,
     running: Option<Box<Running>>,
 }
 
@@ -117,6 +123,7 @@ impl CallScript {
             // The caller may have entered a secret at the former gateway.
             digits: Digits::Masked,
             words,
+            early_keys: VecDeque::new(),
             running: running.map(Box::new),
         }
     }
@@ -172,6 +179,28 @@ impl CallScript {
         if let Some(running) = &mut self.running {
             running.streams.send_key(key);
             running.recordings.handle_key(key);
+            running.script.handle_key(key, now);
+        }
+    }
+
+    /// Keeps a key that the caller dials after its PIN, or between two rules, for the menu that may follow.
+    pub(super) fn keep_early_key(&mut self, key: char) {
+        // Callers often repeat the key that ends a PIN, and do not mean it as a choice.
+        if !self.has_begun() && key != '#' && self.early_keys.len() < MAX_EARLY_KEYS {
+            self.early_keys.push_back(key);
+        }
+    }
+
+    /// The call has come to something other than a menu, so a later menu must not get those keys.
+    pub(super) fn forget_early_keys(&mut self) {
+        self.early_keys.clear();
+    }
+
+    fn pass_early_key(&mut self, now: Instant) {
+        if let Some(running) = &mut self.running
+            && running.script.is_in_menu()
+            && let Some(key) = self.early_keys.pop_front()
+        {
             running.script.handle_key(key, now);
         }
     }
@@ -266,6 +295,13 @@ impl CallScript {
         };
         let of_policy = document.take().map(|document| *document);
         self.first = FirstDocument::Taken;
+        if call
+            .side
+            .rule()
+            .is_none_or(|rule| rule.spec.attributes.menu_policy().is_none())
+        {
+            self.forget_early_keys();
+        }
         let mut verbs = Vec::new();
         match call.stream() {
             Some(stream) if stream.listen.is_some() => self.add_listener(stream, call, services),
@@ -406,6 +442,7 @@ impl ScriptRunner<'_> {
         if !self.script.first.is_taken() {
             self.script.begin(call, node.services);
         }
+        self.script.pass_early_key(now);
         let of_change = self.script.running.as_ref()?.owner.as_ref();
         let key = of_change.map_or(call.api_key(), |owner| &owner.key);
         // Every action passes here, so none runs with rights that its key has lost.
