@@ -696,6 +696,16 @@ impl HostedRoom {
         receivers
     }
 
+    /// Sends a caller's data to everybody. Returns whether a client has got it, because no other participant reads data.
+    pub(crate) fn send_to_clients(&self, from: &ParticipantSid, data: Data) -> bool {
+        let has_reader = self.sink_by_participant.keys().any(|sid| {
+            self.state.is_client(sid)
+                && (!data.is_sensitive || self.state.can_receive_call_input(sid))
+        });
+        self.send(Some(from), data);
+        has_reader
+    }
+
     /// Remembers the nonce of an API client's message. Returns whether it is new; an empty nonce always is.
     pub(crate) fn register_nonce(&mut self, nonce: &[u8]) -> bool {
         if nonce.is_empty() {

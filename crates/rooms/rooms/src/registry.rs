@@ -365,6 +365,13 @@ room.show_to(&handle.participant, &moved)
         receivers.unwrap_or(0)
     }
 
+    /// Like [`Self::send`], for data that a caller sends to everybody. Returns whether a client has got it.
+    #[must_use]
+    pub fn send_to_clients(&self, from: &ParticipantHandle, data: Data) -> bool {
+        self.change_of(from, |room| room.send_to_clients(&from.participant, data))
+            .unwrap_or(false)
+    }
+
     /// The phone calls in a room, each with the current version of its participant: the one with this identity, or all.
     pub fn calls(&self, name: &RoomName, identity: Option<&str>) -> ChangedCalls {
         self.change(name, |room| room.calls(identity))

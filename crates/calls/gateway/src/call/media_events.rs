@@ -117,7 +117,11 @@ pub(super) fn handle_info(
 ) {
     let outcome = match dtmf_from_info(info.message) {
         Ok(key) => Ok(key),
-        Err(DtmfInfoError::OtherBody) => call.receive_data(info.message, cx).map(|()| None),
+        Err(DtmfInfoError::OtherBody) => match call.receive_data(info, cx) {
+            // The response waits for the room.
+            Ok(()) => return,
+            Err(refused) => Err(refused),
+        },
         Err(DtmfInfoError::Unreadable) => Err(Refused::new(400, ReasonCode::BadRequest)),
     };
     let key = match outcome {

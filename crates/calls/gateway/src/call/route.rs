@@ -22,7 +22,7 @@ use super::inbound::routing;
 use super::outbound::reroute;
 use super::room::{RoomParticipant, events, move_room};
 use super::{
-    CallContext, LiveCall, Side, media_events, next_hop, recording, ringing, script,
+    CallContext, LiveCall, Side, info_data, media_events, next_hop, recording, ringing, script,
     sensitive_input, transfer,
 };
 use crate::command::CallCommand;
@@ -78,10 +78,12 @@ pub(crate) fn declined_answer(slot: Slot, cx: &CallContext<'_>) {
     }
 }
 
-/// Passes a command to the call in this slot. If the call is gone, only late media leave a trace.
+/// Passes a command to the call in this slot. If the call is gone, only late media leave a trace, and an INFO gets its response.
 pub(crate) fn command(slot: Slot, command: CallCommand, cx: &mut CallContext<'_>) {
     if let CallCommand::Media(MediaEvent::AfterEnd { source, packets }) = command {
         media_after_end(slot, source, packets, cx);
+    } else if let CallCommand::InfoOutcome { tx, is_delivered } = command {
+        info_data::respond(slot, tx, is_delivered, cx);
     } else {
         cx.with_call(slot, |call, cx| handle_command(call, command, cx));
     }
@@ -105,6 +107,8 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
         CallCommand::AgentJoined(name) => events::agent_joined(call, &name, cx),
         CallCommand::Key(key) => events::handle_key(call, key, cx),
         CallCommand::Rpc(request) => events::handle_rpc(call, &request, cx),
+        // `command` has handled it.
+        CallCommand::InfoOutcome { .. } => {}
         CallCommand::ParticipantUpdated => events::participant_updated(call, cx),
         // They are kept for the header fields of the BYE.
         CallCommand::LastAttributes(attributes) => {

@@ -21,7 +21,7 @@ use tandem_rooms::{RoomEvent, RpcRequest};
 use tandem_rtp_io::MediaEvent;
 use tandem_sip_io::{CommandSender, LookupResult, Resolver};
 use tandem_sip_proto::locate::Destination;
-use tandem_sip_proto::{Flow, PendingInvite};
+use tandem_sip_proto::{Flow, PendingInvite, ServerTx};
 use tandem_streams::StreamEvent;
 use tandem_twiml::{Document, ListenEvent, StreamId};
 use tokio::sync::oneshot;
@@ -102,6 +102,8 @@ pub enum CallCommand {
     Key(char),
     /// Another participant calls a method of this one.
     Rpc(Box<RpcRequest>),
+    /// Whether a client has got the data of this INFO. The INFO gets its response even if the call has ended.
+    InfoOutcome { tx: ServerTx, is_delivered: bool },
     /// An API client has changed the participant.
     ParticipantUpdated,
     /// The last attributes of the participant, which is being removed from a room of this node.

@@ -18,9 +18,7 @@ pub(crate) struct IncomingRequest<'a> {
 impl IncomingRequest<'_> {
     /// Refuses a request inside a dialog.
     pub(crate) fn refuse(self, refused: &Refused, endpoint: &mut Endpoint, now: Instant) {
-        let text = headers::reason(refused.status, refused.reason);
-        let reply = Reply::new(refused.status).header("Reason", &text);
-        endpoint.respond(self.tx, &with_fields(reply, &refused.fields), now);
+        refused.send(self.tx, endpoint, now);
     }
 
     /// Refuses a request that has reached its call, and logs that under the call's id.
@@ -64,6 +62,13 @@ impl Refused {
     pub(crate) fn with(mut self, name: &'static str, value: &str) -> Self {
         self.fields.push((name, value.to_owned()));
         self
+    }
+
+    /// Responds to a request inside a dialog.
+    pub(crate) fn send(&self, tx: ServerTx, endpoint: &mut Endpoint, now: Instant) {
+        let text = headers::reason(self.status, self.reason);
+        let reply = Reply::new(self.status).header("Reason", &text);
+        endpoint.respond(tx, &with_fields(reply, &self.fields), now);
     }
 
     /// The refusal of a session interval below `least` seconds (RFC 4028 §6).

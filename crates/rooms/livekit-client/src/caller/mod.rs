@@ -203,6 +203,14 @@ impl Caller {
             Change::Packet(data) if data.is_sensitive => {}
             Change::Key(key) => self.queue(to_wire::key(key.digit)),
             Change::Packet(data) => self.queue(data.packet),
+            // The server confirms no packet, so a participant with audio stands for a reader.
+            Change::Broadcast(data, receipt) => {
+                let can_deliver =
+                    self.is_heard && !data.is_sensitive && self.packets.len() < PACKET_BOUND;
+                if can_deliver && receipt.send(()).is_ok() {
+                    self.queue(data.packet);
+                }
+            }
             Change::Agents(name, _) => self.replace_agents(name),
             // At an external server, a call that continues at another rule enters another room.
             Change::Redispatch(_) => {

@@ -31,6 +31,8 @@ pub enum Change {
     Key(Key),
     /// An answer to an RPC.
     Packet(Data),
+    /// Data for everybody, and its receipt. That is sent if a client has got the data, and is dropped otherwise.
+    Broadcast(Data, oneshot::Sender<()>),
     /// See [`crate::Rooms::replace_agents`].
     Agents(Option<String>, Timestamp),
     /// See [`crate::Rooms::redispatch`].
@@ -88,6 +90,12 @@ impl LocalParticipant {
             Change::Depart(reason) => self.rooms.depart(&self.handle, reason),
             Change::Packet(data) => {
                 self.rooms.send(&self.handle, data);
+            }
+            Change::Broadcast(data, receipt) => {
+                if !receipt.is_closed() && self.rooms.send_to_clients(&self.handle, data) {
+                    // The requester may have given up just now.
+                    let _ = receipt.send(());
+                }
             }
             Change::Attributes(pairs) => {
                 let pairs: Vec<_> = pairs
@@ -159,10 +167,17 @@ impl RemoteParticipant {
         self.send(Change::Key(key));
     }
 
-    /// Sends an answer to an RPC, or the data of an INFO. It is lost if too many wait.
+    /// Sends an answer to an RPC. It is lost if too many wait.
     pub fn send_packet(&self, data: Data) {
         if self.changes.capacity() > RESERVED_CHANGES {
             self.send(Change::Packet(data));
+        }
+    }
+
+    /// [`crate::Rooms::send_to_clients`] for the participant. `receipt` is dropped unless a client has got the data.
+    pub fn send_to_clients(&self, data: Data, receipt: oneshot::Sender<()>) {
+        if self.changes.capacity() > RESERVED_CHANGES {
+            self.send(Change::Broadcast(data, receipt));
         }
     }
 

@@ -27,6 +27,7 @@ use tracing::{Instrument as _, Span};
 
 use super::client::{LocalParticipant, locked};
 use super::locator::{Goal, Location, Purpose, RoomNode};
+use super::service::DELIVERED;
 use super::{
     Change, ENTER_TIMEOUT, LocalNode, ParticipantLink, REQUEST_TIMEOUT, RelayedAudio,
     RemoteParticipant, from_wire, speech, to_wire,
@@ -220,8 +221,11 @@ impl JoinTask {
                     last.extend(pairs);
                 }
                 Change::Depart(reason) => self.departure = reason,
-                Change::Key(_) | Change::Packet(_) | Change::Agents(..) | Change::Redispatch(_) => {
-                }
+                Change::Key(_)
+                | Change::Packet(_)
+                | Change::Broadcast(..)
+                | Change::Agents(..)
+                | Change::Redispatch(_) => {}
             }
         }
         if let Some(stream) = stream.filter(|_| !last.is_empty()) {
@@ -435,7 +439,7 @@ impl JoinTask {
                         self.send_change(stream, Change::Attributes(pairs)).await;
                         self.unconfirmed.clear();
                     }
-                    Change::Key(_) | Change::Packet(_) | Change::Agents(..) | Change::Redispatch(_) => {
+                    Change::Key(_) | Change::Packet(_) | Change::Broadcast(..) | Change::Agents(..) | Change::Redispatch(_) => {
                         self.send_change(stream, change).await;
                     }
                 },
@@ -568,18 +572,26 @@ impl JoinTask {
                         .await
                 }
                 Change::Packet(data) => {
-                    let is_for_all = data.to.is_empty();
-                    let packet = wire::Packet {
-                        peer: data.to.into_iter().next().unwrap_or_default().into(),
-                        octets: data.packet,
-                    };
-                    let message = wire::SendPacketRequest {
-                        session,
-                        packet: Some(packet),
-                        is_for_all,
-                        is_sensitive: data.is_sensitive,
-                    };
-                    client.send_packet(message).await
+                    client
+                        .send_packet(to_wire::packet_request(session, data))
+                        .await
+                }
+                // The sender of the data has been told that it has not arrived, and may send it again.
+                Change::Broadcast(_, receipt) if receipt.is_closed() => {
+                    Ok(tonic::Response::new(wire::Done {}))
+                }
+                Change::Broadcast(data, receipt) => {
+                    let response = client
+                        .send_packet(to_wire::packet_request(session, data))
+                        .await;
+                    if response
+                        .as_ref()
+                        .is_ok_and(|done| done.metadata().contains_key(DELIVERED))
+                    {
+                        // The requester may have given up meanwhile.
+                        let _ = receipt.send(());
+                    }
+                    response
                 }
                 Change::Key(key) => {
                     let message = wire::SendKeyRequest {

@@ -25,6 +25,8 @@ use crate::{Data, Key, ParticipantHandle, Rooms};
 
 /// Metadata key of a redirect, with the id of the node to ask instead.
 pub(crate) const ELSEWHERE: &str = "tandem-node";
+/// Metadata key of the response to a packet for everybody, if a client has got it. Release 0.3.0 drops such packets, and never sets it.
+pub(crate) const DELIVERED: &str = "tandem-delivered";
 
 /// Serves `tandem.internal.v1.Rooms`.
 pub struct Service {
@@ -154,13 +156,18 @@ impl wire::rooms_server::Rooms for Service {
     ) -> Result<Response<wire::Done>, Status> {
         let request = request.into_inner();
         let packet = request.packet.unwrap_or_default();
-        let data = if request.is_for_all {
-            Data::to_all(packet.octets, request.is_sensitive)
+        let caller = self.participant(request.session)?;
+        let mut response = Response::new(wire::Done {});
+        if request.is_for_all {
+            let data = Data::to_all(packet.octets, request.is_sensitive);
+            if self.rooms.send_to_clients(&caller, data) {
+                response.metadata_mut().insert(DELIVERED, 1_u64.into());
+            }
         } else {
-            Data::to_one(&packet.peer, packet.octets)
-        };
-        self.rooms.send(&self.participant(request.session)?, data);
-        Ok(Response::new(wire::Done {}))
+            self.rooms
+                .send(&caller, Data::to_one(&packet.peer, packet.octets));
+        }
+        Ok(response)
     }
 
     async fn replace_agents(

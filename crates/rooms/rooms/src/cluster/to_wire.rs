@@ -58,6 +58,20 @@ pub(crate) fn settings(config: &RoomConfig) -> wire::RoomSettings {
     }
 }
 
+pub(crate) fn packet_request(session: u64, data: crate::Data) -> wire::SendPacketRequest {
+    let is_for_all = data.to.is_empty();
+    let packet = wire::Packet {
+        peer: data.to.into_iter().next().unwrap_or_default().into(),
+        octets: data.packet,
+    };
+    wire::SendPacketRequest {
+        session,
+        packet: Some(packet),
+        is_for_all,
+        is_sensitive: data.is_sensitive,
+    }
+}
+
 pub(crate) fn redispatch(session: u64, change: crate::Redispatch) -> wire::RedispatchRequest {
     wire::RedispatchRequest {
         session,

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_rooms::{
-    Client, ClientFeatures, Departure, Join, ParticipantKind, PeerId, Permissions, RoomUpdate,
-    RpcRequest,
+    Client, ClientFeatures, Data, Departure, Join, ParticipantKind, PeerId, Permissions,
+    RoomUpdate, RpcRequest,
 };
 use tandem_rtp_proto::Codec;
 use tandem_test_kit::wait_until;
@@ -84,4 +84,38 @@ fn clients_learn_why_a_callee_has_left() {
             matches!(update, RoomUpdate::Left(info, Departure::Rejected) if info.attributes.contains_key("sip.statusCode"))
         })
     });
+}
+
+#[test]
+fn data_has_a_receipt_only_if_a_client_has_got_it() {
+    let nodes = nodes(2);
+    let name = room_owned_by(&nodes[1], "info");
+    let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
+    let Some(Membership::Remote(participant)) = &phone.membership else {
+        panic!("the room is on the other node");
+    };
+    let is_delivered = |is_sensitive| {
+        let (receipt, delivery) = tokio::sync::oneshot::channel();
+        participant.send_to_clients(Data::to_all("p".into(), is_sensitive), receipt);
+        nodes[0].block_on(delivery).is_ok()
+    };
+    let sink = Arc::new(Sink::default());
+    let rooms = nodes[1].cluster.here();
+    rooms.join(join(&name, "b", None, &sink)).expect("joined");
+    assert!(!is_delivered(false), "a phone reads no data");
+
+    let client = Client {
+        peer: PeerId(1),
+        permissions: Permissions::default(),
+        auto_subscribe: false,
+        features: ClientFeatures::default(),
+    };
+    let agent = Join {
+        kind: ParticipantKind::Standard,
+        client: Some(Box::new(client)),
+        ..join(&name, "agent", None, &sink)
+    };
+    rooms.join(agent).expect("joined");
+    assert!(is_delivered(false));
+    assert!(!is_delivered(true), "the agent lacks the permission");
 }

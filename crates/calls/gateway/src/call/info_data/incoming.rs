@@ -41,9 +41,8 @@ impl IncomingData {
         if info.body().len() > MAX_BODY_LEN {
             return Err(refused(413));
         }
-        // After a 503, the peer would keep its other calls from this node too (RFC 3261 §21.5.4).
         if !is_in_room || !self.requests.take(RATE, now) {
-            return Err(refused(500).with("Retry-After", "1"));
+            return Err(refused_for_now());
         }
         let body = text(info.body()).ok_or_else(|| refused(400))?;
         let (Some(content_type), Some(body)) = (shown(content_type), shown(body)) else {
@@ -52,6 +51,11 @@ impl IncomingData {
         let payload = json!({"content_type": content_type, "body": body});
         Ok(payload.to_string().into_bytes())
     }
+}
+
+/// After a 503, the peer would keep its other calls from this node too (RFC 3261 §21.5.4).
+pub(super) fn refused_for_now() -> Refused {
+    refused(500).with("Retry-After", "1")
 }
 
 fn refused(status: u16) -> Refused {

@@ -4,16 +4,21 @@
 mod incoming;
 mod outgoing;
 
+use std::time::Duration;
+
 use tandem_limits::Rate;
 use tandem_model::{ReasonCode, attribute};
 use tandem_rooms::{Data, RpcError, RpcRequest, Sender};
-use tandem_sip_proto::{ClientTx, Message};
+use tandem_sip_proto::{ClientTx, Reply, ServerTx};
+use tokio::time::timeout;
 
 pub(super) use self::incoming::IncomingData;
 pub(super) use self::outgoing::OutgoingData;
 use super::room::rpc::{self, SendInfo};
 use super::{CallContext, LiveCall};
-use crate::sip::request::Refused;
+use crate::command::CallCommand;
+use crate::sip::request::{IncomingRequest, Refused};
+use crate::slot::Slot;
 
 /// The longest body in bytes. It also fits into the payload of an RPC, and into one datagram.
 const MAX_BODY_LEN: usize = 8 << 10;
@@ -23,15 +28,29 @@ const MAX_CONTENT_TYPE_LEN: usize = 512;
 const BURST: u32 = 20;
 /// Each request of the peer costs a message to every participant.
 const RATE: Rate = Rate::per_second(10, BURST);
+/// How long an INFO waits for its room, which may be moving. A peer ends the call if it gets no response in 32 s (RFC 3261 §12.2.1.2).
+const DELIVERY_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// Sends the response to an INFO whose data was passed to the room of the call in this slot.
+pub(super) fn respond(slot: Slot, tx: ServerTx, is_delivered: bool, cx: &mut CallContext<'_>) {
+    if is_delivered {
+        return cx.endpoint.respond(tx, &Reply::new(200), cx.now);
+    }
+    if let Some(call) = cx.calls.get(slot) {
+        tracing::debug!(call = %call.id, "no client has got the data of an INFO");
+        cx.services.notice(&call.id, ReasonCode::InfoRefused);
+    }
+    incoming::refused_for_now().send(tx, cx.endpoint, cx.now);
+}
 
 impl LiveCall {
-    /// Passes the body of an INFO to the other participants.
+    /// Passes the body of an INFO to the other participants. Unless it is refused here, [`respond`] follows.
     ///
     /// # Errors
     /// The refusal, of which the record then has a notice.
     pub(super) fn receive_data(
         &mut self,
-        info: &Message,
+        info: IncomingRequest<'_>,
         cx: &CallContext<'_>,
     ) -> Result<(), Refused> {
         let services = cx.services;
@@ -46,7 +65,7 @@ impl LiveCall {
             .parts
             .incoming_data
             .accept(
-                info,
+                info.message,
                 &types,
                 |text| filter.shown("", text),
                 sid.is_some(),
@@ -61,7 +80,15 @@ impl LiveCall {
             peer: None,
         };
         let data = Data::from_phone(&phone, attribute::INFO_TOPIC, payload, is_sensitive);
-        self.participant.send_packet(data, services);
+        let delivery = self.participant.send_to_clients(data, services);
+        let tx = info.tx;
+        let slot = self.slot;
+        let sender = cx.command_sender.clone();
+        let task = async move {
+            let is_delivered = matches!(timeout(DELIVERY_TIMEOUT, delivery).await, Ok(Ok(())));
+            CallCommand::InfoOutcome { tx, is_delivered }.post(slot, &sender);
+        };
+        services.callbacks.spawn("data of an INFO", task).detach();
         Ok(())
     }
 

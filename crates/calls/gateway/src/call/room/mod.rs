@@ -21,6 +21,7 @@ use tandem_rooms::{
 };
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::reason_phrase;
+use tokio::sync::oneshot;
 
 use super::Side;
 use super::media::CallMedia;
@@ -185,6 +186,22 @@ impl RoomParticipant {
             Self::Remote(handle) => handle.send_packet(data),
             Self::Absent | Self::Removed(_) => {}
         }
+    }
+
+    /// Sends data to everybody. The result is an error unless a client has got it.
+    pub(super) fn send_to_clients(&self, data: Data, services: &Services) -> oneshot::Receiver<()> {
+        let (receipt, delivery) = oneshot::channel();
+        match self {
+            Self::Local(handle) => {
+                if services.rooms.send_to_clients(handle, data) {
+                    // The receiver is still here.
+                    let _ = receipt.send(());
+                }
+            }
+            Self::Remote(handle) => handle.send_to_clients(data, receipt),
+            Self::Absent | Self::Removed(_) => {}
+        }
+        delivery
     }
 
     /// Withdraws the agents of the room, and may request another one. Returns `false` if it is in no room.

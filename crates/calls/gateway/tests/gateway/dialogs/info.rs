@@ -12,7 +12,8 @@ use tandem_model::{
 };
 use tandem_outbound::{Originate as _, SensitiveInputChange};
 use tandem_rooms::{
-    Join, ParticipantKind, ParticipantSink, Replaces, Restrictions, RoomEvent, RoomUpdate, RpcError,
+    Client, ClientFeatures, Join, ParticipantKind, ParticipantSink, PeerId, Permissions, Replaces,
+    Restrictions, RoomEvent, RoomUpdate, RpcError,
 };
 use tandem_test_kit::until;
 use tandem_wire::livekit_rtc::{DataPacket, data_packet};
@@ -79,20 +80,27 @@ impl ParticipantSink for Listener {
 impl Listener {
     fn join(bench: &Bench, identity: &str, may_receive_input: bool) -> Arc<Self> {
         let listener = Arc::new(Self::default());
-        let mut restrictions = Restrictions::default();
-        restrictions.permissions.can_receive_call_input = may_receive_input;
+        let client = Client {
+            peer: PeerId(1),
+            permissions: Permissions {
+                can_receive_call_input: may_receive_input,
+                ..Permissions::default()
+            },
+            auto_subscribe: false,
+            features: ClientFeatures::default(),
+        };
         let joined = bench.rooms.join(Join {
             room: meeting(),
             identity: identity.into(),
             name: "".into(),
             metadata: "".into(),
             attributes: Attributes::new(),
-            kind: ParticipantKind::Stream,
+            kind: ParticipantKind::Standard,
             leg: None,
-            client: None,
+            client: Some(Box::new(client)),
             room_config: None,
             former_room: None,
-            restrictions,
+            restrictions: Restrictions::default(),
             replaces: Replaces::Nobody,
             residency: Residency::ANYWHERE,
             sink: listener.clone(),
@@ -155,6 +163,23 @@ fn data_reaches_the_room_unless_it_is_sensitive() {
 }
 
 #[test]
+fn data_is_refused_until_an_agent_has_joined() {
+    let bench = Bench::new();
+    let phone = connected(&bench, "");
+    let refusal = phone.ask("INFO", 2, JSON, "{}");
+    assert_eq!(
+        (refusal.status(), &*field(&refusal, "Retry-After")),
+        (500, "1")
+    );
+
+    let agent = Listener::join(&bench, "agent", false);
+    assert_eq!(phone.ask("INFO", 3, JSON, "{}").status(), 200);
+    assert_eq!(agent.packets().len(), 1);
+    phone.ask("BYE", 4, "", "");
+    assert!(bench.ended().notices.contains(&ReasonCode::InfoRefused));
+}
+
+#[test]
 fn data_has_bounds() {
     let bench = Bench::new();
     let phone = connected(&bench, "");
@@ -185,6 +210,7 @@ fn data_keeps_a_number_hidden_and_waits_for_the_pin() {
     phone.user = "+14155550111".to_owned();
     phone.call("Privacy: id\r\n");
     bench.participant();
+    Listener::join(&bench, "agent", false);
     assert_eq!(
         phone
             .ask("INFO", 2, JSON, r#"{"ani":"14155550111"}"#)
@@ -220,6 +246,7 @@ fn types_of_a_rule_replace_those_of_its_trunk() {
             ..InboundTrunkSpec::default()
         })));
         let phone = connected(&bench, "");
+        Listener::join(&bench, "agent", false);
         let got = [(2, TEXT), (3, JSON)]
             .map(|(number, kind)| phone.ask("INFO", number, kind, "1").status());
         assert_eq!(got, statuses, "{of_rule:?}");
