@@ -222,10 +222,11 @@ impl Leg {
         output
     }
 
-    /// Gives the leg of a track, a stream or a relayed caller new codecs and buffers after its first panic. Returns `false`
-    /// after a later one, and for the leg of a SIP call of this node, because that call ends.
+    /// Gives the leg of a track, a stream or a relayed caller new codecs and buffers after a panic. Returns `false`
+    /// if the leg has no restart left, and for the leg of a SIP call of this node, because that call ends.
     pub(crate) fn try_restart(&mut self) -> bool {
-        if self.peer.is_phone() || !self.condition.try_restart() {
+        let is_track = matches!(&self.peer, Peer::Remote(link) if !link.plays_mix());
+        if self.peer.is_phone() || !self.condition.try_restart(is_track) {
             return false;
         }
         self.end_direct();

@@ -114,7 +114,7 @@ impl Leg {
     pub(crate) fn receive_relayed(&mut self, arrived: &RelayedFrame, now: Instant) {
         let Some(link) = self.link_mut() else { return };
         link.mark_received(now);
-        if self.receiving.has_backlog() || self.condition.has_failed() {
+        if self.receiving.has_backlog() || !self.condition.admit_packet() {
             return;
         }
         match &mut self.peer {
