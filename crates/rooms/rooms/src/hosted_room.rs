@@ -696,14 +696,14 @@ impl HostedRoom {
         receivers
     }
 
-    /// Sends a caller's data to everybody. Returns whether a client has got it, because no other participant reads data.
+    /// Sends a caller's data to everybody. Returns `false` if the room has an agent or waits for one, and yet no client has got it.
     pub(crate) fn send_to_clients(&self, from: &ParticipantSid, data: Data) -> bool {
         let has_reader = self.sink_by_participant.keys().any(|sid| {
             self.state.is_client(sid)
                 && (!data.is_sensitive || self.state.can_receive_call_input(sid))
         });
         self.send(Some(from), data);
-        has_reader
+        has_reader || !self.state.names_agent()
     }
 
     /// Remembers the nonce of an API client's message. Returns whether it is new; an empty nonce always is.

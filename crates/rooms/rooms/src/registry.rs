@@ -365,7 +365,8 @@ room.show_to(&handle.participant, &moved)
         receivers.unwrap_or(0)
     }
 
-    /// Like [`Self::send`], for data that a caller sends to everybody. Returns whether a client has got it.
+    /// Like [`Self::send`], for data that a caller sends to everybody. Returns whether it is delivered: a client has
+    /// got it, or the room expects no agent.
     #[must_use]
     pub fn send_to_clients(&self, from: &ParticipantHandle, data: Data) -> bool {
         self.change_of(from, |room| room.send_to_clients(&from.participant, data))

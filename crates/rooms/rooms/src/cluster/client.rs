@@ -31,7 +31,7 @@ pub enum Change {
     Key(Key),
     /// An answer to an RPC.
     Packet(Data),
-    /// Data for everybody, and its receipt. That is sent if a client has got the data, and is dropped otherwise.
+    /// Data for everybody, and its receipt. That is sent if the data is delivered, and is dropped otherwise.
     Broadcast(Data, oneshot::Sender<()>),
     /// See [`crate::Rooms::replace_agents`].
     Agents(Option<String>, Timestamp),
@@ -174,7 +174,7 @@ impl RemoteParticipant {
         }
     }
 
-    /// [`crate::Rooms::send_to_clients`] for the participant. `receipt` is dropped unless a client has got the data.
+    /// [`crate::Rooms::send_to_clients`] for the participant. `receipt` is dropped unless the data is delivered.
     pub fn send_to_clients(&self, data: Data, receipt: oneshot::Sender<()>) {
         if self.changes.capacity() > RESERVED_CHANGES {
             self.send(Change::Broadcast(data, receipt));

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_model::Timestamp;
 use tandem_rooms::{
     Client, ClientFeatures, Data, Departure, Join, ParticipantKind, PeerId, Permissions,
     RoomUpdate, RpcRequest,
@@ -87,7 +88,7 @@ fn clients_learn_why_a_callee_has_left() {
 }
 
 #[test]
-fn data_has_a_receipt_only_if_a_client_has_got_it() {
+fn data_has_no_receipt_before_the_agent_has_joined() {
     let nodes = nodes(2);
     let name = room_owned_by(&nodes[1], "info");
     let phone = ToneParticipant::call(&nodes[0], &name, "a", Codec::Pcmu, 440.0).joined();
@@ -102,6 +103,8 @@ fn data_has_a_receipt_only_if_a_client_has_got_it() {
     let sink = Arc::new(Sink::default());
     let rooms = nodes[1].cluster.here();
     rooms.join(join(&name, "b", None, &sink)).expect("joined");
+    assert!(is_delivered(false), "no agent is expected");
+    rooms.replace_agents(&name, Some("clerk"), Timestamp::default());
     assert!(!is_delivered(false), "a phone reads no data");
 
     let client = Client {

@@ -188,7 +188,7 @@ impl RoomParticipant {
         }
     }
 
-    /// Sends data to everybody. The result is an error unless a client has got it.
+    /// Sends data to everybody. The result is an error unless it is delivered.
     pub(super) fn send_to_clients(&self, data: Data, services: &Services) -> oneshot::Receiver<()> {
         let (receipt, delivery) = oneshot::channel();
         match self {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use tandem_catalog::Command;
 use tandem_model::{
     Attributes, CallId, DispatchRuleSpec, InboundTrunkSpec, InfoTypes, PhoneNumber, ReasonCode,
-    Residency, RoomName, TrunkOptions,
+    Residency, RoomName, Timestamp, TrunkOptions,
 };
 use tandem_outbound::{Originate as _, SensitiveInputChange};
 use tandem_rooms::{
@@ -166,16 +166,22 @@ fn data_reaches_the_room_unless_it_is_sensitive() {
 fn data_is_refused_until_an_agent_has_joined() {
     let bench = Bench::new();
     let phone = connected(&bench, "");
-    let refusal = phone.ask("INFO", 2, JSON, "{}");
+    assert_eq!(phone.ask("INFO", 2, JSON, "{}").status(), 200);
+
+    let requested_at = Timestamp::default();
+    bench
+        .rooms
+        .replace_agents(&meeting(), Some("clerk"), requested_at);
+    let refusal = phone.ask("INFO", 3, JSON, "{}");
     assert_eq!(
         (refusal.status(), &*field(&refusal, "Retry-After")),
         (500, "1")
     );
 
     let agent = Listener::join(&bench, "agent", false);
-    assert_eq!(phone.ask("INFO", 3, JSON, "{}").status(), 200);
+    assert_eq!(phone.ask("INFO", 4, JSON, "{}").status(), 200);
     assert_eq!(agent.packets().len(), 1);
-    phone.ask("BYE", 4, "", "");
+    phone.ask("BYE", 5, "", "");
     assert!(bench.ended().notices.contains(&ReasonCode::InfoRefused));
 }
 
@@ -210,7 +216,6 @@ fn data_keeps_a_number_hidden_and_waits_for_the_pin() {
     phone.user = "+14155550111".to_owned();
     phone.call("Privacy: id\r\n");
     bench.participant();
-    Listener::join(&bench, "agent", false);
     assert_eq!(
         phone
             .ask("INFO", 2, JSON, r#"{"ani":"14155550111"}"#)
@@ -246,7 +251,6 @@ fn types_of_a_rule_replace_those_of_its_trunk() {
             ..InboundTrunkSpec::default()
         })));
         let phone = connected(&bench, "");
-        Listener::join(&bench, "agent", false);
         let got = [(2, TEXT), (3, JSON)]
             .map(|(number, kind)| phone.ask("INFO", number, kind, "1").status());
         assert_eq!(got, statuses, "{of_rule:?}");
