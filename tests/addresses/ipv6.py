@@ -8,7 +8,7 @@ from kit.node import HTTP_PORT, SIP_PORT, Node
 from kit.resources import work_folder
 from kit.sip import Phone
 from kit.wait import until
-from lan import LanHost, Switch, ipv4, ipv6
+from lan import LanHost, Switch, ipv4, ipv6, with_prefix
 
 FLOATING_IP = ipv6(100)
 
@@ -57,6 +57,11 @@ def expect_members(first, numbers):
     until(f"the members are {expected}", lambda: {number: one["address"] for number, one in first.members().items()} == expected)
 
 
+def reports_floating_source(node):
+    problems = node.insist("Admin/GetHealth", dict).json().get("problems", [])
+    return any(problem["check"] == "settings" and f"from the floating address {FLOATING_IP}," in problem["text"] for problem in problems)
+
+
 def without_ipv4():
     with Site() as site:
         first = site.add_host(1, "--init")
@@ -88,6 +93,12 @@ def floating_address_is_not_the_nodes():
         assert f"src {FLOATING_IP} " in second.run_ip(f"route get {ipv6(1)}")
         site.enter_context(second)
         expect_members(first, [1, 2])
+        until("the preferred source is reported", lambda: reports_floating_source(second))
+
+        # keepalived does the same to an address with /128.
+        second.run_ip(f"address change {with_prefix(FLOATING_IP)} dev eth0 preferred_lft 0")
+        assert f"src {ipv6(2)} " in second.run_ip(f"route get {ipv6(1)}")
+        assert not reports_floating_source(second)
 
 
 LONG_TESTS = [without_ipv4, both_families, floating_address_is_not_the_nodes]

@@ -1,4 +1,4 @@
-//! This node's part of the answer to `Diagnose`: its public ports, and the problems of its file and certificates.
+//! This node's part of the answer to `Diagnose`: its public ports, and the problems of its file, certificates and addresses.
 
 use std::net::SocketAddr;
 
@@ -7,6 +7,7 @@ use tandem_rooms::Rtc;
 use tandem_wire::admin::{DiagnoseResponse, Finding, PublicPort};
 
 use super::Node;
+use super::floating::source_problem;
 use super::own_ports::advertised_sip;
 use super::rooms::WebRtc;
 
@@ -30,12 +31,19 @@ pub(super) fn publish(config: &Config, node: &Node) {
         renews_certificate: config.acme().is_some(),
     };
     let certificates = node.certificates.clone();
+    let floating_ips: Vec<_> = config.sip.floating().collect();
     node.api.diagnosis.set(move || {
         let mut response = fixed.clone();
         response
             .findings
             .extend(certificates.problems().into_iter().map(|text| Finding {
                 subject: "certificate".to_owned(),
+                text,
+            }));
+        response
+            .findings
+            .extend(source_problem(&floating_ips).map(|text| Finding {
+                subject: "settings".to_owned(),
                 text,
             }));
         response

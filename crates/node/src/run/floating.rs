@@ -1,6 +1,6 @@
 //! Notices when a floating address arrives at this host, or leaves it.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv6Addr};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -51,26 +51,36 @@ impl AddressWatcher {
         let present = HostAddresses::read(&self.floating_ips, self.state_dir.as_deref());
         if present != self.present {
             tracing::info!(addresses = ?present.held, "the floating addresses of this host have changed");
-            self.warn_of_preferred_source();
+            if let Some(problem) = source_problem(&self.floating_ips) {
+                tracing::warn!("{problem}");
+            }
             let reachable = [present.held.as_slice(), &present.only_private].concat();
             self.replication.copies().set_held_ips(&reachable);
             self.nodes.set_held_ips(present.held.clone());
             self.present = present;
         }
     }
+}
 
-    /// The node does not choose the source of WebRTC, nor of its connections to other nodes and servers.
-    fn warn_of_preferred_source(&self) {
-        let mut sources = host::default_route_ips().filter(IpAddr::is_ipv6);
-        let is_floating = |ip: &IpAddr| self.floating_ips.iter().any(|one| one.local == *ip);
-        if let Some(address) = sources.find(is_floating) {
-            tracing::warn!(
-                %address,
-                "this host opens its connections from a floating address, so they break when it moves: write the \
-                 address with /128 in keepalived.conf, or add it with preferred_lft 0"
-            );
-        }
-    }
+/// The problem and its remedy, if the kernel now prefers a floating IPv6 address as the source. The node does not choose the
+/// source of WebRTC, nor of its connections to other nodes and servers.
+pub(super) fn source_problem(floating_ips: &[FloatingIp]) -> Option<String> {
+    let address = floating_ips
+        .iter()
+        .map(|ip| ip.local)
+        .find(|ip| matches!(ip, IpAddr::V6(ip) if is_preferred_source(*ip)))?;
+    Some(format!(
+        "this host opens its connections from the floating address {address}, so they break when it moves: give the host \
+         an IPv6 address of its own, and write the floating one with /128 in keepalived.conf, or add it with preferred_lft 0"
+    ))
+}
+
+fn is_preferred_source(ip: Ipv6Addr) -> bool {
+    // Stands for the other hosts of the address's network, which need no default route.
+    let neighbour = Ipv6Addr::from_bits(ip.to_bits() ^ 0xffff);
+    host::default_route_ips()
+        .chain(host::default_source(neighbour.into()))
+        .any(|source| source == IpAddr::V6(ip))
 }
 
 /// The floating addresses of this host at one moment.
