@@ -45,7 +45,8 @@ impl UsageService {
             PageSize::WHOLE.of(request.limit),
             &request.page_token,
         )?;
-        self.usage.refresh().await;
+        let missing = self.usage.refresh().await;
+        context.missing_nodes.add(missing);
         let catalog = self.plane.catalog();
         let inbound = catalog
             .inbound_trunks()
@@ -94,6 +95,7 @@ impl UsageService {
         let message = wire::ListUsageResponse {
             items: page.items,
             next_page_token: page.next_token,
+            unreachable_nodes: context.missing_nodes.count(),
         };
         Ok(Answer::at(catalog.revision(), message))
     }

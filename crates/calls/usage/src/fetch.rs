@@ -12,6 +12,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::Usage;
 use crate::exchange::EXCHANGE_TIMEOUT;
+use crate::informed::Processes;
 
 /// The shortest time between two fetches, so that a client cannot make this node flood the others.
 const FETCH_INTERVAL: Duration = Duration::from_millis(250);
@@ -25,22 +26,42 @@ pub(crate) struct Fetcher {
     /// Also set by a fetch that is cancelled, or a client could avoid the pause by disconnecting.
     paused_until: Option<Instant>,
     cursors: HashMap<(NodeId, Incarnation), u64>,
+    /// The nodes that have returned all their changes in the last complete fetch.
+    answered: Vec<NodeId>,
+}
+
+/// How far the fetch from one node has come.
+struct Progress {
+    /// Where the next fetch goes on.
+    cursor: u64,
+    is_complete: bool,
 }
 
 impl Usage {
     /// Brings [`Self::totals`] up to date for all owners, by asking each reachable node for its changes. Concurrent
-    /// callers share one round of requests. For a node that does not answer within 0.5 s, its last known counts apply.
-    pub async fn refresh(&self) {
-        let asked_at = Instant::now();
+    /// callers share one round of requests.
+    ///
+    /// Returns the members that are down, or have not answered within 0.5 s. Their last known counts apply.
+    pub async fn refresh(&self) -> Vec<NodeId> {
         let topology = self.topology();
         let mut peers = topology.peers().clone();
+        // A reachable node of release 0.3.0 cannot be asked, but sends every change by itself.
         peers.retain(|node, _| !topology.is_old(*node));
+        let answered = self.fetch(peers).await;
+        let mut missing = self.nodes.peers().others();
+        missing.retain(|node| !answered.contains(node) && !topology.is_old(*node));
+        missing
+    }
+
+    /// Returns the nodes that have returned all their changes.
+    async fn fetch(&self, peers: Processes) -> Vec<NodeId> {
         if peers.is_empty() {
-            return;
+            return Vec::new();
         }
+        let asked_at = Instant::now();
         let mut fetcher = self.fetcher.lock().await;
         if fetcher.started_at.is_some_and(|at| at > asked_at) {
-            return;
+            return fetcher.answered.clone();
         }
         if let Some(until) = fetcher.paused_until {
             sleep_until(until).await;
@@ -51,13 +72,22 @@ impl Usage {
             let cursor = fetcher.cursors.get(&process).copied().unwrap_or(0);
             async move { (process, self.fetch_from(process.0, cursor).await) }
         });
-        let cursors = join_all(fetches).await;
-        fetcher.cursors = cursors.into_iter().collect();
+        let outcomes = join_all(fetches).await;
+        fetcher.cursors = outcomes
+            .iter()
+            .map(|(process, progress)| (*process, progress.cursor))
+            .collect();
+        fetcher.answered = outcomes
+            .iter()
+            .filter(|(_, progress)| progress.is_complete)
+            .map(|((node, _), _)| *node)
+            .collect();
         fetcher.started_at = Some(started_at);
+        fetcher.answered.clone()
     }
 
-    /// Returns the cursor for the next fetch.
-    async fn fetch_from(&self, node: NodeId, mut cursor: u64) -> u64 {
+    async fn fetch_from(&self, node: NodeId, mut cursor: u64) -> Progress {
+        let mut is_complete = false;
         for _ in 0..MAX_PAGES {
             let request = ListCountsRequest { cursor };
             let list =
@@ -68,9 +98,13 @@ impl Usage {
             self.merge(page.report.unwrap_or_default());
             cursor = page.cursor;
             if !page.has_more {
+                is_complete = true;
                 break;
             }
         }
-        cursor
+        Progress {
+            cursor,
+            is_complete,
+        }
     }
 }

@@ -42,13 +42,12 @@ pub use self::vault::VaultCommand;
 pub use self::version::VersionArgs;
 use crate::CliError;
 use crate::args::Common;
-use crate::view::View;
 
 /// Commands for trunks, rules, accounts and webhooks, and for the calls and rooms that they lead to.
 #[derive(Debug, clap::Subcommand)]
 pub enum TelephonyCommand {
     /// Show today's calls of trunks and API keys beside their limits
-    Usage(View),
+    Usage(usage::UsageArgs),
     /// Show the workers of AI agents and their jobs
     #[command(subcommand)]
     Agent(agent::AgentCommand),
@@ -147,7 +146,7 @@ impl TelephonyCommand {
     /// [`CliError`] if the input is unusable, or if the node refuses or does not answer.
     pub fn run(self, out: &mut dyn Write) -> Result<(), CliError> {
         match self {
-            Self::Usage(view) => usage::run(&view, out),
+            Self::Usage(args) => usage::run(&args, out),
             Self::Agent(command) => agent::run(&command, out),
             Self::Trunk(command) => trunk::run(command, out),
             Self::RouteSet(command) => route_set::run(&command, out),

@@ -2,12 +2,14 @@
 
 use std::io::Write;
 
+use clap::Args;
 use serde::Serialize;
 use tandem_wire::admin::{ListUsageRequest, Usage};
 use tandem_wire::livekit::SipUsageLimits;
 
 use crate::CliError;
 use crate::client::methods;
+use crate::gaps::{Completeness, Gaps};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
 
@@ -38,13 +40,29 @@ const WIDE: &[Column<Usage>] = &[
     ("CALLED", |usage| Cell::text(&usage.known_destinations)),
 ];
 
-pub(crate) fn run(view: &View, out: &mut dyn Write) -> Result<(), CliError> {
-    view.show(
-        &methods::LIST_USAGE,
-        &ListUsageRequest::default(),
-        out,
-        |output, list| output.table(COLUMNS, WIDE, &list.items),
-    )
+/// The options of `tandem usage`.
+#[derive(Debug, Args)]
+pub struct UsageArgs {
+    #[command(flatten)]
+    completeness: Completeness,
+    #[command(flatten)]
+    view: View,
+}
+
+pub(crate) fn run(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    let view = &args.view;
+    let request = ListUsageRequest::default();
+    let fetch = || Ok(view.client()?.call(&methods::LIST_USAGE, &request)?);
+    let list = view.show_and_return(fetch, out, |output, list| {
+        output.table(COLUMNS, WIDE, &list.items)
+    })?;
+    // Unlike call records, a node's latest counts may have no copy, so a single missing node leaves a gap.
+    let gaps = Gaps::new(list.unreachable_nodes, &[]);
+    let Some(causes) = gaps.causes() else {
+        return Ok(());
+    };
+    let problem = format!("the counts may be incomplete: {causes}");
+    args.completeness.reject(problem, gaps.remedy())
 }
 
 /// The cell is empty if the trunk, key or account has no limits.

@@ -316,6 +316,16 @@ fn missing_data_fails_unless_it_is_allowed() {
 }
 
 #[test]
+fn usage_without_one_node_fails_unless_it_is_allowed() {
+    let answers = [json!({"items": [{"kind": "key", "id": "dialler"}], "unreachable_nodes": 1})];
+    let ran = Ran::with("usage", &answers);
+    assert!(ran.gap().contains("1 of the nodes did not answer"));
+    assert!(ran.printed.contains("dialler"), "{}", ran.printed);
+    let allowed = Ran::with("usage --allow-incomplete", &answers);
+    assert_eq!(allowed.lines(), Vec::from_iter(ran.printed.lines()));
+}
+
+#[test]
 fn failover_adds_its_columns() {
     let answer =
         json!({"total": {"stats": {"attempts": "13", "moved_calls": "3", "lost_calls": "10"}}});

@@ -304,11 +304,15 @@ fn inbound_trunk_limits_calls_and_transfers() {
 fn quota_holds_across_nodes() {
     let (mut cluster, carrier) = (Cluster::start(), Carrier::new());
     let trunk = carrier.trunk(cluster.http(0), &json!({"calls_per_day": 3}));
-    let await_calls = |http, calls: usize| {
+    let list_usage = |http: SocketAddr| {
         let reader = bearer("secret", &json!({"read": true}));
+        let path = "/twirp/tandem.admin.v1.Admin/ListUsage";
+        let (_, list) = send_request(http, "POST", path, &reader, "{}").ok()?;
+        Some(list)
+    };
+    let await_calls = |http, calls: usize| {
         until("the node has the count", || {
-            let path = "/twirp/tandem.admin.v1.Admin/ListUsage";
-            let (_, list) = send_request(http, "POST", path, &reader, "{}").ok()?;
+            let list = list_usage(http)?;
             let usage = list["items"]
                 .as_array()?
                 .iter()
@@ -329,7 +333,12 @@ fn quota_holds_across_nodes() {
         assert_eq!(call(cluster.http(node)), "200 ok");
     }
     await_calls(cluster.http(0), 3);
+    until("the counts are complete", || {
+        (list_usage(cluster.http(0))?["unreachable_nodes"] == 0).then_some(())
+    });
     cluster.kill(1);
     cluster.kill(2);
     assert_eq!(call(cluster.http(0)), "429 calls-per-day");
+    let list = list_usage(cluster.http(0)).expect("an answer");
+    assert_eq!(list["unreachable_nodes"], 2, "{list}");
 }

@@ -2620,6 +2620,9 @@ pub struct ListUsageResponse {
     /// Empty on the last page.
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// The number of nodes that have not answered. Their last known counts are included, which may lack calls.
+    #[prost(uint32, tag = "3")]
+    pub unreachable_nodes: u32,
 }
 /// The counts of the whole cluster. A day begins at 00:00 UTC.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

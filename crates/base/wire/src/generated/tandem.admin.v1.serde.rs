@@ -23632,12 +23632,18 @@ impl serde::Serialize for ListUsageResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListUsageResponse", len)?;
         if true {
             struct_ser.serialize_field("items", &self.items)?;
         }
         if true {
             struct_ser.serialize_field("next_page_token", &self.next_page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
         }
         struct_ser.end()
     }
@@ -23652,12 +23658,15 @@ impl<'de> serde::Deserialize<'de> for ListUsageResponse {
             "items",
             "next_page_token",
             "nextPageToken",
+            "unreachable_nodes",
+            "unreachableNodes",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Items,
             NextPageToken,
+            UnreachableNodes,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -23682,6 +23691,7 @@ impl<'de> serde::Deserialize<'de> for ListUsageResponse {
                         match value {
                             "items" => Ok(GeneratedField::Items),
                             "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -23703,6 +23713,7 @@ impl<'de> serde::Deserialize<'de> for ListUsageResponse {
             {
                 let mut items__ = None;
                 let mut next_page_token__ = None;
+                let mut unreachable_nodes__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Items => {
@@ -23717,6 +23728,14 @@ impl<'de> serde::Deserialize<'de> for ListUsageResponse {
                             }
                             next_page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -23725,6 +23744,7 @@ impl<'de> serde::Deserialize<'de> for ListUsageResponse {
                 Ok(ListUsageResponse {
                     items: items__.unwrap_or_default(),
                     next_page_token: next_page_token__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
                 })
             }
         }
