@@ -698,7 +698,7 @@ export interface AdminResponses {
   ListSIPServer: {items: SipServer[]; domain: string};
   ListTrunkHealth: {items: TrunkHealth[]; unreachable_nodes: number};
   GetHealth: {problems: HealthProblem[]};
-  ListUsage: {items: Usage[]};
+  ListUsage: {items: Usage[]; unreachable_nodes: number};
   ListWebhookEvents: {events: WebhookEvent[]} & Gaps;
   MoveCall: CallMove;
   ResendWebhookEvents: {queued: number} & Gaps;

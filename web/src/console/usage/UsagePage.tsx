@@ -8,7 +8,7 @@ import {showsAllProjects} from "../projects/scope";
 import {GroupTable} from "../statistics/GroupTable";
 import {PeriodPicker} from "../statistics/period";
 import {route, setParameters} from "../shell/location";
-import {Loaded} from "../ui/feedback";
+import {Loaded, Missing} from "../ui/feedback";
 import {abridged, number} from "../ui/format";
 import {Bar, Page, type Column} from "../ui/layout";
 import {SearchedTable} from "../ui/SearchedTable";
@@ -76,6 +76,7 @@ export function UsagePage() {
   );
   return (
     <Page title="Usage" summary="Calls and minutes, and how near they are to their limits.">
+      <Missing gaps={query.data} />
       <Card title="Limits today" aside={<small>A day begins at 00:00 UTC</small>} flush>
         <div class="equal-columns">
           <Loaded query={query}>
