@@ -165,6 +165,8 @@ pub struct Record {
     pub plays_beep: bool,
     /// The recording of the caller alone.
     pub recording: RecordingSpec,
+    /// `None` until a recording has begun. It is saved, so that another gateway can tell `action` of the message.
+    pub recording_url: Option<Box<str>>,
 }
 
 /// A recording of the audio that a call receives and is sent.

@@ -264,6 +264,7 @@ fn record(record: &Record, urls: &mut UrlTable) -> String {
         .with("finishOnKey", &record.finish_keys)
         .with_seconds("maxLength", record.max_length)
         .with("playBeep", record.plays_beep)
+        .with_optional("recordingUrl", record.recording_url.as_deref())
         .with_optional(
             "transcribeCallback",
             record

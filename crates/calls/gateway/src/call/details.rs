@@ -84,6 +84,10 @@ impl DetailsWriter {
         self.clock.time_at(Instant::now())
     }
 
+    pub(super) fn ended(&self) -> Option<Timestamp> {
+        self.ended
+    }
+
     pub(super) fn is_resumed(&self) -> bool {
         self.is_resumed
     }

@@ -13,6 +13,7 @@ const DEFAULT_MAX_LENGTH: Duration = Duration::from_secs(3_600);
 pub(super) fn record(record: Element<'_>) -> Result<Verb, InvalidTwiml> {
     let timeout = record.seconds("timeout", 0..=MAX_SECONDS);
     let max_length = record.seconds("maxLength", 1..=MAX_SECONDS);
+    let recording_url = record.is_saved().then(|| record.attribute("recordingUrl"));
     Ok(Verb::Record(Box::new(Record {
         action: record.action_or_document()?,
         timeout: timeout.unwrap_or(DEFAULT_SILENCE),
@@ -24,6 +25,7 @@ pub(super) fn record(record: Element<'_>) -> Result<Verb, InvalidTwiml> {
             transcribe_callback: transcribe_callback(record),
             ..spec(record, RecordingSource::Record)?
         },
+        recording_url: recording_url.flatten().map(Box::from),
     })))
 }
 

@@ -337,6 +337,13 @@ impl Script {
         }
     }
 
+    /// The `RecordingUrl` of the recording that a running `<Record>` has begun.
+    pub fn handle_message_url(&mut self, url: &str) {
+        if let Step::Recording(voicemail) = &mut self.step {
+            voicemail.verb.recording_url = Some(url.into());
+        }
+    }
+
     /// A recording has failed, or an API client has stopped it. It does not begin again after a take-over.
     pub fn handle_recording_end(&mut self, scope: RecordingScope, now: Instant) {
         match (scope, &mut self.step) {

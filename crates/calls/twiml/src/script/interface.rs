@@ -123,12 +123,16 @@ pub enum Trigger {
     Speech(Option<Transcript>),
     /// The `action` of a `<Record>`, with its `Digits`: the finishing key, `hangup`, or nothing.
     Record(Box<str>),
+    /// The same after a hang-up, with the `RecordingUrl` of the message that a former gateway has recorded.
+    SavedRecord(Box<str>),
     /// The `action` of a `<Dial>`, with the callee if it was connected, and its response if it got an INVITE.
     Dial(DialOutcome, Option<DialAnswer>, Option<Box<SipResponse>>),
     /// The `action` of a `<Refer>`.
     Refer(ReferOutcome, ReferStatuses),
     /// The `action` of a `<Connect><ConversationRelay>`.
     Conversation(Box<ConversationOutcome>),
+    /// The same after a hang-up, for the session of a former gateway. Its id and its duration are unknown.
+    SavedConversation,
 }
 
 /// An event of [`Action::OpenConversation`].

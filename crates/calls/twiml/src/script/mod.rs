@@ -208,11 +208,10 @@ impl Script {
     /// `<Dial>`, `<Refer>`, `<Record>` or `<ConversationRelay>`.
     #[must_use]
     pub fn finish(mut self) -> Vec<Action> {
-        // The peer of a transfer may hang up during a take-over, before the saved verbs run again.
-        if self.is_resuming
-            && let Some(Verb::Refer(refer)) = self.verbs.iter().find(|verb| !is_saved_first(verb))
-        {
-            self.step = Step::Referring(refer.clone());
+        // The call may end during a take-over, before the saved verbs run again.
+        if self.is_resuming {
+            let running = self.verbs.iter().find(|verb| !is_saved_first(verb));
+            self.actions.extend(running.and_then(report_of_saved));
         }
         self.report_interruption(true);
         self.interrupt();
@@ -636,10 +635,17 @@ impl Script {
             Step::Recording(voicemail) if voicemail.has_begun() => {
                 (&voicemail.verb.action, Trigger::Record("hangup".into()))
             }
+            // The beep is repeated after a take-over, so the caller may have left a message before it.
+            Step::Recording(voicemail) => {
+                let Some(url) = voicemail.verb.recording_url.clone() else {
+                    return;
+                };
+                (&voicemail.verb.action, Trigger::SavedRecord(url))
+            }
             Step::None | Step::Fetching(_) | Step::Connected { .. } | Step::PausingUntil(_) => {
                 return;
             }
-            Step::Playing(_) | Step::Gathering(_) | Step::Recording(_) => return,
+            Step::Playing(_) | Step::Gathering(_) => return,
         };
         let notification = action.clone().map(|target| Action::Notify(target, trigger));
         // First, so that the request names a recording that has ended.
@@ -741,6 +747,40 @@ impl Script {
             self.fetches = 0;
         }
     }
+}
+
+/// The request to the `action` of a verb that a former gateway was running when its call ended.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "the other verbs report no hang-up"
+)]
+fn report_of_saved(verb: &Verb) -> Option<Action> {
+    let (action, trigger) = match verb {
+        Verb::Dial(dial) => {
+            let outcome = if dial.answer.is_some() {
+                DialOutcome::Completed
+            } else {
+                DialOutcome::Canceled
+            };
+            let trigger = Trigger::Dial(outcome, dial.answer.clone(), dial.response.clone());
+            (&dial.options.action, trigger)
+        }
+        Verb::Conference(conference) => (
+            &conference.options.action,
+            Trigger::Dial(DialOutcome::Answered, None, None),
+        ),
+        Verb::Refer(refer) => (
+            &refer.action,
+            Trigger::Refer(refer.statuses.outcome_at_hangup(), refer.statuses),
+        ),
+        Verb::Conversation { action, .. } => (action, Trigger::SavedConversation),
+        Verb::Record(record) => (
+            &record.action,
+            Trigger::SavedRecord(record.recording_url.clone()?),
+        ),
+        _ => return None,
+    };
+    Some(Action::Notify(action.clone()?, trigger))
 }
 
 /// Whether a saved script has this verb before the one that was running.

@@ -16,7 +16,7 @@ use super::listening::Recognition;
 use super::prompts::Listener;
 use super::transcription::MessageTranscription;
 use super::webhook::Expected;
-use super::{ScriptRunner, fields, recordings, streams};
+use super::{Running, ScriptRunner, fields, recordings, streams};
 use crate::call::Side;
 use crate::callbacks::Fields;
 
@@ -139,9 +139,13 @@ impl ScriptRunner<'_> {
         let has_ended = running.has_call_ended;
         let recording = running.recordings.take_result();
         let of_call = fields::of_webhook(self.call, has_ended, self.services);
+        // A lost call may be given up long after its end, and nobody must be billed for that time.
+        let call_time = self
+            .ended
+            .unwrap_or_else(|| self.clock.time_at(Instant::now()));
         [
             of_call,
-            fields::of_trigger(trigger, self.clock.time_at(Instant::now()), self.now),
+            fields::of_trigger(trigger, call_time, self.now),
             fields::of_callee(trigger, self.call, self.services),
             recording,
         ]
@@ -281,11 +285,17 @@ impl ScriptRunner<'_> {
         let request = recordings::leg_request(&spec, leg, codec_rate, is_resumed, call, services)?;
         let application = self.script.application(call, services);
         let callback = spec.transcribe_callback.clone();
-        let running = &mut self.script.running().recordings;
-        running.start(scope, spec, &request, application.clone(), call, self.node)?;
+        let Running {
+            script, recordings, ..
+        } = self.script.running();
+        let recording_url =
+            recordings.start(scope, spec, &request, application.clone(), call, self.node)?;
+        if scope == RecordingScope::Verb {
+            script.handle_message_url(&recording_url);
+        }
         if let Some(url) = callback {
             let transcription = MessageTranscription::new(url, owner, application, call, services)?;
-            running.transcribe_latest(transcription);
+            recordings.transcribe_latest(transcription);
         }
         Some(())
     }

@@ -70,11 +70,17 @@ pub(super) fn of_call(call: CallProfile<'_>, services: &Services) -> Fields {
     fields
 }
 
-/// The fields that the verb of an `action` adds. `call_time` is the present time of the call's clock.
+/// The fields that the verb of an `action` adds. `call_time` is the present time of the call's clock, or that of its end.
 pub(super) fn of_trigger(trigger: &Trigger, call_time: Timestamp, now: Instant) -> Fields {
     match trigger {
         Trigger::Redirect | Trigger::Wait => Fields::new(),
         Trigger::Gather(keys) | Trigger::Record(keys) => vec![field("Digits", keys)],
+        Trigger::SavedRecord(url) => vec![
+            field("Digits", "hangup"),
+            field("RecordingSid", url.rsplit('/').next().unwrap_or_default()),
+            field("RecordingUrl", url),
+        ],
+        Trigger::SavedConversation => vec![field("SessionStatus", "completed")],
         Trigger::Speech(None) => vec![field("Digits", ""), field("SpeechResult", "")],
         Trigger::Speech(Some(transcript)) => vec![
             field("SpeechResult", transcript.reveal()),

@@ -24,7 +24,9 @@ use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Instant;
 
 use tandem_audio::Sound;
-use tandem_model::{AllowedDestinations, AnchoredClock, Digits, ReasonCode, StreamSpec, attribute};
+use tandem_model::{
+    AllowedDestinations, AnchoredClock, Digits, ReasonCode, StreamSpec, Timestamp, attribute,
+};
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
 use tandem_twiml::{
@@ -388,6 +390,8 @@ pub(super) struct ScriptRunner<'a> {
     media: &'a CallMedia,
     hold: &'a CallHold,
     clock: AnchoredClock,
+    /// The time of the call's end, by its clock.
+    ended: Option<Timestamp>,
     /// Whether another process has answered the call.
     is_resumed: bool,
     services: &'a Services,
@@ -416,6 +420,7 @@ impl LiveCall {
             media: &self.media,
             hold: &self.hold,
             clock: self.parts.details.clock(),
+            ended: self.parts.details.ended(),
             is_resumed: self.parts.details.is_resumed(),
             services: node.services,
             node,

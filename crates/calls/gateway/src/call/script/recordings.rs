@@ -49,7 +49,7 @@ struct Reporter {
 }
 
 impl CallRecordings {
-    /// `None` if the recording cannot begin. [`ScriptEvent::RecordingEnded`] follows at its end.
+    /// Returns the `RecordingUrl`, or `None` if the recording cannot begin. [`ScriptEvent::RecordingEnded`] follows at its end.
     pub(super) fn start(
         &mut self,
         scope: RecordingScope,
@@ -58,7 +58,7 @@ impl CallRecordings {
         application: Application,
         call: CallProfile<'_>,
         node: LocalNode<'_>,
-    ) -> Option<()> {
+    ) -> Option<String> {
         let Recordings { recorder, base_url } = node.services.recordings.as_ref()?;
         let leg = recorder
             .start_leg(request, &node.services.media)
@@ -109,11 +109,11 @@ impl CallRecordings {
         self.running.push(RunningRecording {
             scope,
             leg,
-            url,
+            url: url.clone(),
             began,
             transcription: None,
         });
-        Some(())
+        Some(url)
     }
 
     /// Has the recording that has just begun transcribed at its end.

@@ -167,6 +167,16 @@ impl Call {
         self.script.handle_active();
         self.actions()
     }
+
+    /// The last request of a process that has restored the script, and whose call ends before any verb runs.
+    fn end_during_take_over(&self) -> Option<Trigger> {
+        let saved = write(&self.script.save(self.now));
+        match &Script::resumed(parse_saved(&saved).expect("valid")).finish()[..] {
+            [] => None,
+            [Action::Notify(_, trigger)] => Some(trigger.clone()),
+            other => panic!("{other:?}"),
+        }
+    }
 }
 
 fn short(trigger: &Trigger) -> &str {
@@ -177,6 +187,8 @@ fn short(trigger: &Trigger) -> &str {
         Trigger::Wait => "wait",
         Trigger::Conversation(outcome) => outcome.end.status(),
         Trigger::Gather(keys) | Trigger::Record(keys) => keys,
+        Trigger::SavedRecord(url) => url,
+        Trigger::SavedConversation => "saved-conversation",
         Trigger::Dial(outcome, ..) => outcome.as_str(),
         Trigger::Refer(outcome, _) => outcome.as_str(),
     }
@@ -481,6 +493,53 @@ fn action_is_told_of_a_hangup() {
         last(r#"<Dial action="http://a.test">+4930</Dial>"#),
         "completed"
     );
+}
+
+#[test]
+fn end_during_a_take_over_reports_the_saved_dial() {
+    let mut call = Call::answered(&[START, r#"<Dial action="http://a.test">+4930</Dial>"#]);
+    assert_eq!(
+        call.end_during_take_over(),
+        Some(Trigger::Dial(DialOutcome::Canceled, None, None))
+    );
+
+    call.answer_dial();
+    assert!(matches!(
+        call.end_during_take_over(),
+        Some(Trigger::Dial(DialOutcome::Completed, Some(_), None))
+    ));
+}
+
+#[test]
+fn end_during_a_take_over_reports_a_conference_or_a_conversation() {
+    let conference = r#"<Dial action="http://a.test"><Conference>a</Conference></Dial>"#;
+    assert_eq!(
+        Call::answered(&[conference]).end_during_take_over(),
+        Some(Trigger::Dial(DialOutcome::Answered, None, None))
+    );
+
+    let conversation =
+        r#"<Connect action="http://a.test"><ConversationRelay url="ws://bot.test"/></Connect>"#;
+    assert_eq!(
+        Call::answered(&[conversation]).end_during_take_over(),
+        Some(Trigger::SavedConversation)
+    );
+}
+
+#[test]
+fn message_of_a_former_gateway_is_reported() {
+    let mut call = Call::answered(&[r#"<Record action="http://a.test"/>"#]);
+    assert_eq!(call.end_during_take_over(), None);
+
+    call.end_prompt();
+    call.script.handle_message_url("http://node.test/RE1");
+    let message = Trigger::SavedRecord("http://node.test/RE1".into());
+    assert_eq!(call.end_during_take_over().as_ref(), Some(&message));
+
+    // The caller hangs up during the second beep.
+    call.take_over();
+    let last = call.script.finish().pop();
+    assert!(matches!(last, Some(Action::Notify(_, trigger)) if trigger == message));
 }
 
 #[test]
