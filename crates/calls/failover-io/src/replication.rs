@@ -4,6 +4,7 @@
 //! *orphan* is a call that this process is taking over from its *primary*, the process that has carried it.
 
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -13,10 +14,10 @@ use tandem_control_plane::ControlPlane;
 use tandem_failover::{Health, Process, Rejection, Report, Request, Survey};
 use tandem_membership::nodes::Nodes;
 use tandem_model::CallId;
-use tandem_outbound::LocalGateway;
+use tandem_outbound::{LocalGateway, Outbound, OutboundRequest};
 
 use crate::members::members;
-use crate::path_watch::PathWatch;
+use crate::path_watch::{PATH_LOST, PathWatch};
 use crate::{CallCopies, client};
 
 /// How long a restarted node waits for the other gateways. Enough for a new TLS connection to another continent.
@@ -60,6 +61,32 @@ impl Replication {
         if self.copies.is_enabled() {
             self.paths.handle_stall(call.clone());
         }
+    }
+
+    /// Notes that the audio of a call has begun to arrive. `peer` is the address of its signalling.
+    pub fn handle_audio(&self, peer: IpAddr) {
+        self.paths.lost().handle_audio(peer.to_canonical());
+    }
+
+    /// Whether this gateway has lost its path to `peer`, and leaves a new call to other gateways. Ask once for each call and
+    /// peer, because a single call is let through from time to time.
+    #[must_use]
+    pub fn declines_call(
+        &self,
+        request: &OutboundRequest,
+        peer: IpAddr,
+        outbound: &Outbound,
+    ) -> bool {
+        let declines = self.paths.lost().declines_call(
+            peer.to_canonical(),
+            request.is_emergency,
+            |node| outbound.can_place_at(node, request),
+            Instant::now(),
+        );
+        if declines {
+            PATH_LOST.raise("this gateway leaves the calls to a carrier to other gateways, until it hears that carrier again");
+        }
+        declines
     }
 
     pub(crate) fn paths(&self) -> &PathWatch {

@@ -7,7 +7,7 @@
 //!
 //! | Role | Modules |
 //! |---|---|
-//! | Primary | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, `end_guard` holds back their ends, and `path` notices peers that are no longer heard |
+//! | Primary | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, `end_guard` holds back their ends, `path` notices peers that are no longer heard, and `lost_paths` remembers them |
 //! | Standby | `held` has the copies, `probe_round` asks the witnesses, `verdict` decides on each call, and `floating` follows addresses that move between hosts |
 //! | New primary | `tombstones` remembers the take-overs, `notices` tells the other nodes, and `audio_check` makes sure that the audio follows |
 //!
@@ -21,6 +21,7 @@ mod floating;
 mod held;
 mod leftovers;
 mod line;
+mod lost_paths;
 mod members;
 mod message;
 mod notices;
@@ -43,6 +44,7 @@ pub use copy::{Batch, CallCopy, CopyMap, FloatingPort, PortState, Recovered, Sav
 pub use end_guard::EndGuard;
 pub use fence::Ownership;
 pub use floating::ADDRESS_CHECK_TIMEOUT;
+pub use lost_paths::LostPaths;
 pub use members::{Health, Member, Members};
 pub use message::{Asker, Outgoing, Rejection, Report, Request, Survey, Topic};
 pub use output::{Advice, Approach, Decision, LostCall, Orphan, Output};

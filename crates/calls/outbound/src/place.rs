@@ -28,7 +28,7 @@ use tandem_wire::internal::calls_client::CallsClient;
 use tracing::Instrument as _;
 
 use crate::hand_over::hand_over;
-use crate::lines::Lines;
+use crate::lines::{LineGateway, Lines};
 use crate::outcome::RingingCall;
 use crate::pacing::Pacer;
 use crate::{
@@ -147,6 +147,19 @@ impl Outbound {
         self.decide_placement(wanted, &BTreeMap::new(), line)
     }
 
+    /// Whether the gateway `node` could place a call now. False for a call to a phone or over a line, because such a call
+    /// needs the gateway that has the registration.
+    #[must_use]
+    pub fn can_place_at(&self, node: NodeId, request: &OutboundRequest) -> bool {
+        let is_line = |trunk: &TrunkId| self.chooser.lines.gateway_of(trunk) != LineGateway::Any;
+        if request.dial.phones.is_some() || request.dial.trunk_id.as_ref().is_some_and(is_line) {
+            return false;
+        }
+        self.decide_placement(&placement_request(request), &BTreeMap::new(), Some(node))
+            .outcome
+            .is_ok()
+    }
+
     fn decide_placement(
         &self,
         wanted: &PlacementRequest<'_>,
@@ -247,13 +260,7 @@ impl Outbound {
         metric: &mut CallPlaced,
     ) -> Result<RingingCall, PlaceError> {
         let mut tried = BTreeMap::new();
-        let wanted = PlacementRequest {
-            country: request.country(),
-            region: request.region.as_ref(),
-            residency: &request.residency,
-            source_ip: request.source_ip(),
-            call: request.call.as_str(),
-        };
+        let wanted = placement_request(request);
         let lacks_gateway = |placed: &Placed| {
             let outcome = placed.outcome.as_ref();
             outcome.is_err_and(|why| may_try_another_gateway(why.reason))
@@ -398,6 +405,16 @@ impl Outbound {
             reply.has_placed.then_some(one.node)
         });
         join_all(asked).await.into_iter().flatten().next()
+    }
+}
+
+fn placement_request(request: &OutboundRequest) -> PlacementRequest<'_> {
+    PlacementRequest {
+        country: request.country(),
+        region: request.region.as_ref(),
+        residency: &request.residency,
+        source_ip: request.source_ip(),
+        call: request.call.as_str(),
     }
 }
 

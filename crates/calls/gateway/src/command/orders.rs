@@ -90,6 +90,11 @@ impl Requester {
         }
     }
 
+    /// Whether a requester waits for the INVITE, and so can turn to another gateway.
+    pub(crate) fn awaits_invite(&self) -> bool {
+        self.begun.is_some()
+    }
+
     pub(crate) fn report_begun(&mut self, placed: Placed) {
         if let Some(begun) = self.begun.take() {
             let _ = begun.send(Ok(placed));

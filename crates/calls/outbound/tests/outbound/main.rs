@@ -63,6 +63,21 @@ async fn call_uses_region_of_its_country() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn other_gateway_can_place_only_calls_that_may_leave_from_it() {
+    let nodes = cluster(&["eu", "us"]).await;
+    route(&nodes, "DE", &["eu"], RoutePolicy::NeverLeave).await;
+    let can_place_at = |node, country| {
+        nodes[0]
+            .outbound
+            .can_place_at(node, &call("SCL_1", country))
+    };
+    assert!(can_place_at(2, "US"));
+    assert!(!can_place_at(2, "DE"));
+    assert!(!can_place_at(3, "US"));
+    stop(nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn call_without_requester_is_abandoned() {
     let nodes = cluster(&["eu", "us"]).await;
     route(&nodes, "US", &["us"], RoutePolicy::NeverLeave).await;

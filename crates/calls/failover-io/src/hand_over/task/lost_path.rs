@@ -3,11 +3,10 @@
 //! [`PathMonitor`](tandem_failover::PathMonitor) decides when to try that, and with which calls.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
 use tandem_failover::{CallPath, Outage, Reception};
-use tandem_health::{Check, Incident};
 use tandem_model::CallId;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -16,6 +15,7 @@ use super::{Goal, Offering};
 use crate::hand_over::audio::await_audio;
 use crate::hand_over::plan::Plan;
 use crate::hand_over::{AudioOutcome, Mobility, MoveAttempt, OfferOutcome};
+use crate::path_watch::PATH_LOST;
 
 /// How long the new gateway of a trial may take for its verdict, which is normally due after a second.
 const VERDICT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -24,12 +24,10 @@ const MAX_ROUNDS: usize = 4;
 /// The pause between two rounds, after which the `Plan` offers a busy call again.
 const ROUND_PAUSE: Duration = Duration::from_secs(1);
 
-const PATH_LOST: Incident<'_> = Incident::new(Check::PathLost, "");
-
 /// The lesson of a trial.
 enum Finding {
-    /// The peer is heard at this gateway.
-    HeardAt(NodeId),
+    /// The peer of this call is heard at this gateway.
+    HeardAt(NodeId, CallId),
     /// The peer does not answer the other gateway either.
     Unreachable,
     /// The callers may just be quiet.
@@ -50,17 +48,22 @@ impl Offering {
             }
             let calls = self.call_paths().await;
             if let Some(outage) = self.replication.paths().examine(&suspects, &calls) {
-                self.handle_outage(&outage, &goals).await;
+                self.handle_outage(&outage, &calls, &goals).await;
             }
         }
     }
 
-    async fn handle_outage(&self, outage: &Outage, goals: &watch::Receiver<Goal>) {
+    async fn handle_outage(
+        &self,
+        outage: &Outage,
+        examined: &[CallPath],
+        goals: &watch::Receiver<Goal>,
+    ) {
         let finding = self.run_trials(outage.trials()).await;
         let affected = outage.affected(&self.call_paths().await);
         let calls = affected.len();
         match finding {
-            Finding::HeardAt(node) if calls > 0 => {
+            Finding::HeardAt(node, trial) if calls > 0 => {
                 tracing::warn!(
                     node,
                     calls,
@@ -69,6 +72,12 @@ impl Offering {
                 PATH_LOST.raise(format_args!(
                     "the audio of a carrier has stopped at this gateway, but reaches node {node}, so its calls are moved"
                 ));
+                if let Some(call) = examined.iter().find(|call| call.id == trial) {
+                    self.replication
+                        .paths()
+                        .lost()
+                        .handle_loss(call.peer, node, Instant::now());
+                }
                 self.move_affected(&affected, node, goals).await;
             }
             Finding::Unreachable if calls > 0 => {
@@ -80,7 +89,7 @@ impl Offering {
                     "the audio of a carrier has stopped at this gateway, and the carrier does not answer another gateway either",
                 );
             }
-            Finding::HeardAt(_) | Finding::Unreachable | Finding::Inconclusive => {}
+            Finding::HeardAt(..) | Finding::Unreachable | Finding::Inconclusive => {}
         }
     }
 
@@ -118,7 +127,7 @@ impl Offering {
         let audio = timeout(VERDICT_TIMEOUT, await_audio(&self.replication, call, node)).await;
         tracing::debug!(%call, node, ?audio, "the trial of a path has its verdict");
         if matches!(audio, Ok(AudioOutcome::Arrived { .. })) {
-            Finding::HeardAt(node)
+            Finding::HeardAt(node, call.clone())
         } else {
             Finding::Inconclusive
         }

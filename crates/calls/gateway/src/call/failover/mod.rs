@@ -455,6 +455,11 @@ pub(super) fn handle_source(
 /// Notes that RTP of the peer has begun to arrive, or has stopped.
 pub(super) fn handle_media(call: &mut LiveCall, is_flowing: bool, cx: &mut CallContext<'_>) {
     let is_expected = call.is_answered() && call.media.is_two_way() && !call.failover.is_frozen();
+    if is_flowing {
+        cx.services
+            .replication
+            .handle_audio(call.peer.flow().peer.ip());
+    }
     if is_flowing && call.failover.has_come_here() {
         cx.services.replication.copies().note_audio(&call.id);
     }

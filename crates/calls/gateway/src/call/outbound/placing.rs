@@ -197,6 +197,20 @@ fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), NotT
         .map_err(NotTaken::from)
 }
 
+/// Declines a call whose carrier this gateway no longer hears, if the gateway that does hear it can place the call.
+fn check_path(order: &CallOrder, services: &Services) -> Result<(), NotTaken> {
+    let declines = |flow: &Flow| {
+        services
+            .replication
+            .declines_call(&order.request, flow.peer.ip(), &services.outbound)
+    };
+    if order.requester.awaits_invite() && order.targets.iter().any(declines) {
+        let text = "the gateway has lost its path to the carrier";
+        return Err(NotTaken::new(ReasonCode::GatewaysAway, text));
+    }
+    Ok(())
+}
+
 /// Admits a call, reserves an RTP port, and builds the offer and the INVITE.
 fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, NotTaken> {
     let culprit = culprit(order, &order.request.owner.key);
@@ -206,6 +220,7 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, NotT
     }
     order.request.residency = admit(&order.request, cx)?;
     admit_targets(order, cx)?;
+    check_path(order, cx.services)?;
     let request = &order.request;
     let referral = order.referral.as_ref();
     let unresolved = || NotTaken::new(ReasonCode::TrunkUnresolved, "the trunk has no address");
