@@ -79,7 +79,9 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
             reloader.check();
         }
         rooms.reap(Instant::now());
-        let confirmed = nodes.peers().clock().confirmed_now();
+        let clock = nodes.peers().clock();
+        tandem_telemetry::set_earliest_time(clock.earliest_time(Instant::now()));
+        let confirmed = clock.confirmed_now();
         clock_alarm.report(confirmed.err());
         if let Ok(now) = confirmed {
             nodes.plane().calls().expire(now, call_retention);

@@ -14,7 +14,7 @@ mod logs;
 mod private;
 pub mod spans;
 
-pub use clock::now;
+pub use clock::{host_time, now, set_earliest_time};
 pub use export::{ExportError, TraceExport, VariableError};
 pub use filter::InvalidDirective;
 pub use logs::{LogConfig, LogError, LogFormat, Logs, init};

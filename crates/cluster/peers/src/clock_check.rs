@@ -1,7 +1,8 @@
 //! Compares this node's wall clock with those of the other members and of the shared database.
 //!
 //! A clock that is far ahead makes all data look expired. So everything that deletes by age takes its time from
-//! [`ClockCheck::confirmed_now`], and waits while that fails.
+//! [`ClockCheck::confirmed_now`], and waits while that fails. A clock that is far behind makes new data look expired, so
+//! the node's time never falls below [`ClockCheck::earliest_time`].
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -50,7 +51,21 @@ impl ClockCheck {
     /// # Errors
     /// If nothing must be deleted now. That is normal for a moment after the start.
     pub fn confirmed_now(&self) -> Result<Timestamp, ClockDoubt> {
-        lock(&self.0).confirm(tandem_telemetry::now(), Instant::now())
+        lock(&self.0).confirm(tandem_telemetry::host_time(), Instant::now())
+    }
+
+    /// A clock that is 60 s behind the time which most known clocks have reached. This node's clock counts as one that
+    /// has not, so the result is `None` with fewer than two others, and no single clock can move it forward.
+    #[must_use]
+    pub fn earliest_time(&self, now: Instant) -> Option<AnchoredClock> {
+        let readings = lock(&self.0);
+        let mut others = readings.member_times(now);
+        others.extend(readings.database.map(|clock| clock.time_at(now)));
+        others.sort_unstable();
+        let clocks = others.len() + 1;
+        let majority = clocks / 2 + 1;
+        let reached = others[others.len().checked_sub(majority)?];
+        Some(AnchoredClock::new(reached.saturating_sub(MAX_SKEW), now))
     }
 
     /// Waits until [`Self::confirmed_now`] succeeds, which may be never.
@@ -177,6 +192,36 @@ mod tests {
             let confirmed = confirm(&with_members(members, now), NOON, now);
             assert_eq!(confirmed, expected.map(time), "{members:?}");
         }
+    }
+
+    fn earliest(check: &ClockCheck, now: Instant) -> Option<Timestamp> {
+        check.earliest_time(now).map(|clock| clock.time_at(now))
+    }
+
+    #[test]
+    fn only_a_majority_sets_the_earliest_time() {
+        let now = Instant::now();
+        for (members, expected) in [
+            (&[][..], None),
+            (&[NOON + DAY], None),
+            (&[NOON, NOON], Some(NOON - 60)),
+            (&[NOON + DAY, NOON], Some(NOON - 60)),
+            (&[NOON + DAY, NOON + DAY, NOON], Some(NOON - 60)),
+            (&[NOON + DAY, NOON, NOON, NOON - DAY], Some(NOON - 60)),
+        ] {
+            let check = with_members(members, now);
+            assert_eq!(earliest(&check, now), expected.map(time), "{members:?}");
+        }
+    }
+
+    #[test]
+    fn database_sets_the_earliest_time_only_with_a_member() {
+        let now = Instant::now();
+        let check = with_members(&[], now);
+        check.note_database(AnchoredClock::new(time(NOON + DAY), now));
+        assert_eq!(earliest(&check, now), None);
+        check.note_member(2, AnchoredClock::new(time(NOON), now));
+        assert_eq!(earliest(&check, now), Some(time(NOON - 60)));
     }
 
     #[test]

@@ -124,7 +124,7 @@ pub(crate) fn key_of(der: &[u8]) -> Option<Fingerprint> {
 /// The wall clock, by which certificates are signed and checked.
 #[must_use]
 pub fn now() -> SystemTime {
-    UNIX_EPOCH + Duration::from_nanos(tandem_telemetry::now().unix_nanos)
+    UNIX_EPOCH + Duration::from_nanos(tandem_telemetry::host_time().unix_nanos)
 }
 
 /// Writes a time for a message.

@@ -232,10 +232,6 @@ pub(crate) fn unix_nanos(time: SystemTime) -> u64 {
     u64::try_from(since.as_nanos()).unwrap_or(u64::MAX)
 }
 
-#[expect(
-    clippy::disallowed_methods,
-    reason = "an adapter may read the wall clock"
-)]
 pub(crate) fn now() -> u64 {
-    unix_nanos(SystemTime::now())
+    tandem_telemetry::now().unix_nanos
 }

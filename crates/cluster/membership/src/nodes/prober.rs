@@ -10,7 +10,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_model::{AnchoredClock, Timestamp};
 use tandem_peers::{Link, Purpose};
 use tandem_tasks::{coarse_interval, coarse_sleep};
-use tandem_telemetry::now;
+use tandem_telemetry::host_time;
 use tandem_wire::internal::nodes_client::NodesClient;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -140,7 +140,7 @@ impl<'a> Prober<'a> {
         let reply = peers.call_within(node, time_limit, heartbeat).await?;
         let held = Duration::from_micros(reply.held_us.into());
         let round_trip = sent_at.elapsed().saturating_sub(held);
-        let link = Link::measured(round_trip, reply.time_us, now());
+        let link = Link::measured(round_trip, reply.time_us, host_time());
         self.members.links().add(node, link);
         let replied_at = Timestamp {
             unix_nanos: reply.time_us.unsigned_abs().saturating_mul(1_000),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_telemetry::now;
+use tandem_telemetry::host_time;
 use tandem_wire::internal as wire;
 
 use super::report::{Answer, Cursor, Report, Request};
@@ -28,7 +28,7 @@ pub(super) fn answer(answer: &Answer, held: Duration) -> wire::HeartbeatReply {
     wire::HeartbeatReply {
         gossip: gossip.collect(),
         gossip_until: answer.gossip_until.map(cursor),
-        time_us: (now().unix_nanos / 1_000).cast_signed(),
+        time_us: (host_time().unix_nanos / 1_000).cast_signed(),
         held_us: u32::try_from(held.as_micros()).unwrap_or(u32::MAX),
         ..report(&answer.own)
     }

@@ -261,7 +261,7 @@ fn not_connected(address: &str, error: &ConnectError) -> JoinError {
 }
 
 fn check_clock(address: &str, theirs: u64) -> Result<(), JoinError> {
-    let own = tandem_telemetry::now().unix_nanos;
+    let own = tandem_telemetry::host_time().unix_nanos;
     let skew = Duration::from_nanos(own.abs_diff(theirs));
     if skew <= MAX_CLOCK_SKEW {
         return Ok(());

@@ -227,7 +227,7 @@ impl Enrolment for EnrolmentService {
         };
         Ok(Response::new(wire::FindLeaderReply {
             address,
-            time_unix_nanos: tandem_telemetry::now().unix_nanos,
+            time_unix_nanos: tandem_telemetry::host_time().unix_nanos,
         }))
     }
 
