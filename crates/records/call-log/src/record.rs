@@ -71,7 +71,7 @@ impl CallRecord {
         }
     }
 
-    /// Notes that the call's clock shows `call_time` when the wall clock of its new gateway shows `wall_time`.
+    /// Notes that the call's clock shows `call_time` when the wall clock of its gateway shows `wall_time`.
     pub fn set_clock(&mut self, call_time: Timestamp, wall_time: Timestamp) {
         let offset_nanos = call_time.unix_nanos.wrapping_sub(wall_time.unix_nanos);
         self.details.clock_offset_ms = offset_nanos.cast_signed() / NANOS_PER_MILLI;

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use tandem_call_log::{CallRecord, RecordChange};
-use tandem_model::{CallId, Region, Residency, Timestamp};
+use tandem_model::{AnchoredClock, CallId, Region, Residency, Timestamp};
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
@@ -27,6 +27,8 @@ use crate::{Retention, codec};
 
 /// The time between two heartbeats while calls are open. An estimated end is early by at most this.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
+/// A larger difference between the progress of the wall clock and of the monotonic clock means that the former was set.
+const MAX_CLOCK_STEP: Duration = Duration::from_secs(1);
 
 /// Makes entries in the name of one process.
 #[derive(Clone)]
@@ -64,6 +66,10 @@ pub(crate) struct Entries {
     peaks: Peaks,
     traces: WaitingTraces,
     last_heartbeat: Instant,
+    /// The wall clock as it was last read.
+    wall_clock: AnchoredClock,
+    /// Whether a database may have a time of this process that is later than its next heartbeat.
+    was_clock_set_back: bool,
 }
 
 /// The state of the writer when it asks for entries.
@@ -84,6 +90,8 @@ impl Entries {
             author,
             traces: WaitingTraces::new(capture, retention),
             last_heartbeat: Instant::now(),
+            wall_clock: AnchoredClock::new(tandem_telemetry::now(), Instant::now()),
+            was_clock_set_back: false,
         }
     }
 
@@ -94,6 +102,7 @@ impl Entries {
         circumstances: Circumstances,
     ) -> Vec<wire::RecordEntry> {
         let now = tandem_telemetry::now();
+        let is_clock_set = self.follow_wall_clock(now);
         self.peaks.set_minute(now.unix_nanos / 60_000_000_000);
         // An entry is large, so growing the list would copy much.
         let mut entries = Vec::with_capacity(changes.len());
@@ -102,9 +111,13 @@ impl Entries {
             .filter(|(change, _)| *change == RecordChange::Ended);
         instruments::records("written", ended.count() as u64);
         let mut opened = HashSet::default();
-        for (change, record) in changes {
+        for (change, mut record) in changes {
             entries.extend(self.withdrawal(&record, now));
             if change == RecordChange::Opened {
+                // The gateway's offset is outdated if the wall clock was set since the answer.
+                if let Some(known) = self.peaks.call(&record.id) {
+                    record.details.clock_offset_ms = known.details.clock_offset_ms;
+                }
                 opened.insert(record.id.clone());
                 self.peaks.open(record);
                 continue;
@@ -120,15 +133,34 @@ impl Entries {
                 self.traces.add(record, circumstances.is_backlogged);
             }
         }
-        if circumstances.must_reopen {
+        if circumstances.must_reopen || is_clock_set {
             opened.extend(self.peaks.calls().map(|record| record.id.clone()));
         }
         entries.extend(self.open_calls(&opened, now));
         entries.extend(self.due_traces(circumstances.takes_all_traces, now));
         let peaks = self.peaks.take_risen().into_iter().map(Change::Peak);
         entries.extend(peaks.map(|peak| self.author.entry(Some(peak), &Residency::ANYWHERE, now)));
-        entries.extend(self.heartbeat(now));
+        entries.extend(self.heartbeat(now, is_clock_set));
         entries
+    }
+
+    /// Returns whether the wall clock was set. Heartbeats follow it and the clocks of calls do not, so the open calls
+    /// then get new offsets, and must be written again together with a heartbeat.
+    fn follow_wall_clock(&mut self, now: Timestamp) -> bool {
+        let read_at = Instant::now();
+        let expected = self.wall_clock.time_at(read_at);
+        self.wall_clock = AnchoredClock::new(now, read_at);
+        let step = now.abs_diff(expected);
+        if step <= MAX_CLOCK_STEP {
+            return false;
+        }
+        tracing::debug!(?step, is_back = now < expected, "the wall clock was set");
+        self.was_clock_set_back |= now < expected;
+        for record in self.peaks.calls_mut() {
+            let call_time = record.time_at(expected);
+            record.set_clock(call_time, now);
+        }
+        true
     }
 
     pub(crate) fn gap(&self, gap: Gap) -> wire::RecordEntry {
@@ -198,11 +230,103 @@ impl Entries {
     }
 
     /// The heartbeat, if one is due. Returning it starts the interval again.
-    fn heartbeat(&mut self, now: Timestamp) -> Option<wire::RecordEntry> {
-        if self.peaks.calls().len() == 0 || self.last_heartbeat.elapsed() < HEARTBEAT_INTERVAL {
+    fn heartbeat(&mut self, now: Timestamp, is_clock_set: bool) -> Option<wire::RecordEntry> {
+        let is_due = is_clock_set || self.last_heartbeat.elapsed() >= HEARTBEAT_INTERVAL;
+        if self.peaks.calls().len() == 0 || !is_due {
             return None;
         }
         self.last_heartbeat = Instant::now();
-        Some(self.author.entry(None, &Residency::ANYWHERE, now))
+        Some(wire::RecordEntry {
+            is_repair: self.was_clock_set_back,
+            ..self.author.entry(None, &Residency::ANYWHERE, now)
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+
+    use tandem_call_log::{CallDetails, CallState, Direction, Parties, Times};
+    use tandem_model::PhoneNumber;
+    use tandem_sip_trace::Bounds;
+
+    use super::*;
+    use crate::database::{self, Silence};
+    use crate::local::LocalFile;
+
+    const HOUR: Duration = Duration::from_hours(1);
+    /// More than a busy machine delays a test.
+    const MARGIN: Duration = Duration::from_secs(60);
+    const USUAL: Circumstances = Circumstances {
+        must_reopen: false,
+        is_backlogged: false,
+        takes_all_traces: false,
+    };
+
+    fn answered_at(time: Timestamp) -> Box<CallRecord> {
+        Box::new(CallRecord {
+            id: CallId::from_random(1),
+            sip_call_id: "1@carrier.test".into(),
+            direction: Direction::Inbound,
+            parties: Parties {
+                from: PhoneNumber::new("+15550101"),
+                to: PhoneNumber::new("+15550100"),
+                source: (Ipv4Addr::LOCALHOST, 5060).into(),
+                transport: "UDP",
+            },
+            state: CallState::Active,
+            times: Times {
+                started: time,
+                ringing: None,
+                answered: Some(time),
+                ended: None,
+            },
+            final_status: Some(200),
+            reason: None,
+            peer_reason: None,
+            verdict: None,
+            room: None,
+            identity: None,
+            codec: None,
+            media_encryption: None,
+            media: None,
+            notices: Vec::new(),
+            hold: None,
+            former_sip_call_ids: Vec::new(),
+            details: CallDetails::default(),
+        })
+    }
+
+    #[test]
+    fn estimated_end_is_true_after_the_clock_was_set() {
+        let now = tandem_telemetry::now();
+        for former in [now.saturating_add(9 * HOUR), now.saturating_sub(9 * HOUR)] {
+            let dir = tempfile::tempdir().unwrap();
+            let mut sqlite = LocalFile::in_dir(dir.path()).for_writing(0).unwrap();
+            let author = Author {
+                writer: wire::RecordWriter::default(),
+                postgres: None,
+            };
+            let heartbeat = author.entry(None, &Residency::ANYWHERE, former);
+            database::apply(&mut sqlite, &[heartbeat]).unwrap();
+            let capture = Capture::new(Bounds::default());
+            let mut entries = Entries::new(author, capture, Retention::default());
+            let record = answered_at(former.saturating_sub(HOUR));
+            entries.peaks.open(record.clone());
+            entries.wall_clock = AnchoredClock::new(former, Instant::now());
+
+            let next_process = Silence {
+                process: 1,
+                origin: 0,
+                before: Timestamp::default(),
+            };
+            for changes in [Vec::new(), vec![(RecordChange::Opened, record)]] {
+                database::apply(&mut sqlite, &entries.make(changes, USUAL)).unwrap();
+                let abandoned = database::abandoned(&mut sqlite, next_process).unwrap();
+                let ended = abandoned[0].record.times.ended.unwrap();
+                assert!(ended.abs_diff(former) < MARGIN);
+            }
+        }
     }
 }

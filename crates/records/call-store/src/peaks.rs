@@ -84,6 +84,11 @@ impl Peaks {
         self.calls.values().map(|call| &*call.record)
     }
 
+    /// A change must leave each call in its groups.
+    pub(crate) fn calls_mut(&mut self) -> impl Iterator<Item = &mut CallRecord> {
+        self.calls.values_mut().map(|call| &mut *call.record)
+    }
+
     /// If the minute has changed, resets each peak to the calls that go on.
     pub(crate) fn set_minute(&mut self, minute: u64) {
         if std::mem::replace(&mut self.minute, minute) == minute {

@@ -2741,6 +2741,7 @@ pub struct RecordEntry {
     #[prost(bool, tag = "13")]
     pub is_for_postgres: bool,
     /// Whether the entry replaces a lost copy. Its record is not counted, because `stats` of its origin follow.
+    /// Without a change, it is a heartbeat whose time also replaces a later one, because the writer's clock was set back.
     #[prost(bool, tag = "15")]
     pub is_repair: bool,
     /// An entry without a change is only a sign of life.

@@ -414,11 +414,14 @@ impl LiveCall {
             .report_dialog(DialogState::Confirmed, services);
         instruments::call_answered(now.elapsed() + (now - self.began));
         let answered = self.parts.details.now();
+        let wall_time = tandem_telemetry::now();
         let flow = self.profile().flow;
         let operator = services.plane.catalog_of(ProjectId::DEFAULT);
         services.plane.calls().update(&self.id, |record| {
             record.state = CallState::Active;
             record.times.answered = Some(answered);
+            // The wall clock may have been set while the call was ringing.
+            record.set_clock(answered, wall_time);
             record.details.peer_kind = Some(record::peer_kind(record, flow, &operator));
             record.final_status = Some(200);
         });

@@ -89,6 +89,7 @@ impl<'a> Batch<'a> {
             }
             Some(Change::Stats(stats)) => self.copied_stats.extend(&stats.rows),
             Some(Change::ErasedCall(key)) => self.tombstones.push(key_values(key)),
+            None if entry.is_repair => self.open_calls.set_back(writer, entry.unix_nanos),
             // `database::write` erases a number after the batch. An entry without a change is only a heartbeat.
             Some(Change::ErasedNumber(_)) | None => {}
         }

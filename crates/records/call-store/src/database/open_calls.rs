@@ -22,7 +22,7 @@ const MAX_ABANDONED: usize = 5_000;
 const PUT_CALL: &str = "INSERT INTO open_calls VALUES ($1, $2, $3) \
     ON CONFLICT (call_id) DO UPDATE SET process = excluded.process, record = excluded.record";
 const PUT_WRITER: &str = "INSERT INTO writers VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (process) DO UPDATE SET \
-    seen_ns = CASE WHEN excluded.seen_ns > writers.seen_ns THEN excluded.seen_ns ELSE writers.seen_ns END, \
+    seen_ns = CASE WHEN $7 = 1 OR excluded.seen_ns > writers.seen_ns THEN excluded.seen_ns ELSE writers.seen_ns END, \
     longest_call_ns = CASE WHEN excluded.longest_call_ns > writers.longest_call_ns \
     THEN excluded.longest_call_ns ELSE writers.longest_call_ns END";
 
@@ -30,6 +30,8 @@ const PUT_WRITER: &str = "INSERT INTO writers VALUES ($1, $2, $3, $4, $5, $6) ON
 struct Seen<'a> {
     writer: &'a wire::RecordWriter,
     unix_nanos: u64,
+    /// Whether the time also replaces a later one. Otherwise the latest counts, because copies arrive in any order.
+    is_set_back: bool,
     longest_call_nanos: u64,
 }
 
@@ -48,9 +50,18 @@ impl<'a> OpenCallChanges<'a> {
         let seen = self.seen.entry(writer.process).or_insert(Seen {
             writer,
             unix_nanos,
+            is_set_back: false,
             longest_call_nanos: 0,
         });
         seen.unix_nanos = seen.unix_nanos.max(unix_nanos);
+    }
+
+    /// Takes the heartbeat of a process whose clock was set back. Call it after [`Self::saw`].
+    pub(super) fn set_back(&mut self, writer: &wire::RecordWriter, unix_nanos: u64) {
+        if let Some(seen) = self.seen.get_mut(&writer.process) {
+            seen.unix_nanos = unix_nanos;
+            seen.is_set_back = true;
+        }
     }
 
     pub(super) fn open(&mut self, writer: &wire::RecordWriter, record: &'a wire::StoredRecord) {
@@ -111,6 +122,7 @@ impl<'a> OpenCallChanges<'a> {
                 seen.writer.region.as_str().into(),
                 seen.unix_nanos.into(),
                 seen.longest_call_nanos.into(),
+                seen.is_set_back.into(),
             ]
         });
         sql.execute_each(PUT_WRITER, &writers.collect::<Vec<_>>())
