@@ -80,7 +80,9 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         }
         rooms.reap(Instant::now());
         let clock = nodes.peers().clock();
-        tandem_telemetry::set_earliest_time(clock.earliest_time(Instant::now()));
+        let voters = nodes.plane().voters();
+        let earliest = clock.earliest_time(|node| voters.contains_key(&node), Instant::now());
+        tandem_telemetry::set_earliest_time(earliest);
         let confirmed = clock.confirmed_now();
         clock_alarm.report(confirmed.err());
         if let Ok(now) = confirmed {

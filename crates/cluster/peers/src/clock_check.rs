@@ -54,12 +54,21 @@ impl ClockCheck {
         lock(&self.0).confirm(tandem_telemetry::host_time(), Instant::now())
     }
 
-    /// A clock that is 60 s behind the time which most known clocks have reached. This node's clock counts as one that
-    /// has not, so the result is `None` with fewer than two others, and no single clock can move it forward.
+    /// A clock that is 60 s behind the time which most known clocks of voters and the database have reached. This node's
+    /// clock counts as one that has not, so the result is `None` with fewer than two others, and no single clock can move it.
+    /// Gateways do not count, because a few hostile ones could then let every key expire.
     #[must_use]
-    pub fn earliest_time(&self, now: Instant) -> Option<AnchoredClock> {
+    pub fn earliest_time(
+        &self,
+        is_voter: impl Fn(NodeId) -> bool,
+        now: Instant,
+    ) -> Option<AnchoredClock> {
         let readings = lock(&self.0);
-        let mut others = readings.member_times(now);
+        let mut others: Vec<_> = readings
+            .member_times(now)
+            .filter(|(node, _)| is_voter(*node))
+            .map(|(_, time)| time)
+            .collect();
         others.extend(readings.database.map(|clock| clock.time_at(now)));
         others.sort_unstable();
         let clocks = others.len() + 1;
@@ -110,7 +119,7 @@ impl Readings {
         if database.is_some_and(|time| !agrees(&time)) {
             return Err(ClockDoubt::DiffersFromDatabase);
         }
-        let mut cluster = self.member_times(now);
+        let mut cluster: Vec<_> = self.member_times(now).map(|(_, time)| time).collect();
         let awaits_member = cluster.is_empty() && !self.members.is_empty();
         if database.is_none() && (self.has_database || awaits_member) {
             return Err(ClockDoubt::Unconfirmed);
@@ -125,13 +134,18 @@ impl Readings {
         Ok(own.min(median).min(database.unwrap_or(own)))
     }
 
-    fn member_times(&self, now: Instant) -> Vec<Timestamp> {
-        let clocks = self.members.values().flatten();
-        let latest = clocks.clone().map(|clock| clock.read_at()).max();
-        clocks
-            .filter(|clock| Some(clock.read_at() + MAX_READING_LAG) >= latest)
-            .map(|clock| clock.time_at(now))
-            .collect()
+    fn member_times(&self, now: Instant) -> impl Iterator<Item = (NodeId, Timestamp)> {
+        let latest = self
+            .members
+            .values()
+            .flatten()
+            .map(|clock| clock.read_at())
+            .max();
+        self.members
+            .iter()
+            .filter_map(|(node, clock)| Some((*node, (*clock)?)))
+            .filter(move |(_, clock)| Some(clock.read_at() + MAX_READING_LAG) >= latest)
+            .map(move |(node, clock)| (node, clock.time_at(now)))
     }
 }
 
@@ -195,7 +209,9 @@ mod tests {
     }
 
     fn earliest(check: &ClockCheck, now: Instant) -> Option<Timestamp> {
-        check.earliest_time(now).map(|clock| clock.time_at(now))
+        check
+            .earliest_time(|_| true, now)
+            .map(|clock| clock.time_at(now))
     }
 
     #[test]
@@ -212,6 +228,13 @@ mod tests {
             let check = with_members(members, now);
             assert_eq!(earliest(&check, now), expected.map(time), "{members:?}");
         }
+    }
+
+    #[test]
+    fn gateways_do_not_set_the_earliest_time() {
+        let now = Instant::now();
+        let check = with_members(&[NOON, NOON + DAY, NOON + DAY, NOON + DAY], now);
+        assert!(check.earliest_time(|node| node == 2, now).is_none());
     }
 
     #[test]
