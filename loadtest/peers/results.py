@@ -18,6 +18,7 @@ TITLES = {
     "rate": "Clean calls/s with one signalling thread",
     "media": "CPU per forwarded G.711 packet, µs",
     "memory": "Resident memory when idle, MB",
+    "failover": "Longest gap in the audio after kill -9, ms",
     "offered": "Calls placed in 2 s of overload, % of the limit",
     "overload": "Calls completed in 2 s of overload, % of the limit",
     "recovery": "Calls completed 1 s after the overload, %",
