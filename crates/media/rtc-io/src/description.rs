@@ -105,23 +105,25 @@ impl Description {
         })
     }
 
-    /// Like [`Self::parse`], for a client that lists G.711 and G.722 and cannot decode them. It gets all callers as Opus.
+    /// Like [`Self::parse`], for LiveKit's Go SDK, whose descriptions offer two things that fail:
+    ///
+    /// - It lists G.711 and G.722, but its `PCMRemoteTrack` decodes only Opus. So it gets all callers as Opus.
+    /// - From version 2.20 on, it rejects the `ServerHello` of `rtc-dtls`. So it is made the DTLS server.
     ///
     /// # Errors
     /// [`DescriptionError`].
-    pub fn parse_opus_only(sdp: &str) -> Result<Self, DescriptionError> {
+    pub fn parse_from_go_sdk(sdp: &str) -> Result<Self, DescriptionError> {
         let names_phone_codec = |line: &str| {
             let map = line.strip_prefix("a=rtpmap:").and_then(parse_rtpmap);
             let codec = map.and_then(|(_, name)| Codec::by_name(name));
             codec.is_some_and(|codec| PHONE_CODECS.contains(&codec))
         };
         // The text itself is changed, because the node that has the connection may read it again.
-        let lines = sdp.split_inclusive('\n');
-        Self::parse(
-            &lines
-                .filter(|line| !names_phone_codec(line))
-                .collect::<String>(),
-        )
+        let opus_only: String = sdp
+            .split_inclusive('\n')
+            .filter(|line| !names_phone_codec(line))
+            .collect();
+        Self::parse(&opus_only.replace("a=setup:actpass", "a=setup:passive"))
     }
 
     /// Sets the options of the answer to this offer.
@@ -210,6 +212,16 @@ pub(crate) mod tests {
             .peer;
         assert_eq!((&*peer.ice.ufrag, &*peer.ice.password), ("first", "secret"));
         assert_eq!(peer.dtls.role, DtlsRole::Client);
+    }
+
+    #[test]
+    fn go_sdk_becomes_the_dtls_server() {
+        let offer = with_sections(&(data(0) + "a=setup:actpass\n"));
+        let role = |sdp: &str| Description::parse(sdp).expect("valid").peer.dtls.role;
+        let of_go_sdk = Description::parse_from_go_sdk(&offer).expect("valid");
+
+        assert_eq!(role(&offer), DtlsRole::Server);
+        assert_eq!(role(&of_go_sdk.into_text()), DtlsRole::Client);
     }
 
     #[test]

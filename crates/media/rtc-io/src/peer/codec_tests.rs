@@ -102,7 +102,7 @@ fn only_receiving_sections_list_the_codecs_of_phones() {
     assert_eq!(formats(offer), ["109 0 9", "109", "109"]);
 
     // Another node reads the text again.
-    let text = Description::parse_opus_only(&sdp)
+    let text = Description::parse_from_go_sdk(&sdp)
         .expect("valid")
         .into_text();
     assert_eq!(

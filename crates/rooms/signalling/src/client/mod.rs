@@ -400,7 +400,7 @@ impl Signal {
         };
         let peers = Peers::open(&rtc, request.has_two_connections, open)
             .map_err(|error| (StatusCode::SERVICE_UNAVAILABLE, error.to_string()))?;
-        let decodes_only_opus = request.decodes_only_opus();
+        let is_go_sdk = request.is_go_sdk();
         let request = request.message;
         // Set before the join, so that the room's first data packets already bypass the event queue.
         sink.receiving
@@ -441,7 +441,7 @@ impl Signal {
             sink,
             events: inbox,
             request,
-            decodes_only_opus,
+            is_go_sdk,
             has_connected: false,
             tracks: Tracks::default(),
             shown: Shown::default(),

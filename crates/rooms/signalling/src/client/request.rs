@@ -19,8 +19,7 @@ pub(crate) struct ClientRequest {
 }
 
 impl ClientRequest {
-    /// The Go SDK lists all codecs of pion, but its `PCMRemoteTrack` refuses a track that is not Opus.
-    pub(super) fn decodes_only_opus(&self) -> bool {
+    pub(super) fn is_go_sdk(&self) -> bool {
         self.message.client_info.as_ref().map(ClientInfo::sdk) == Some(Sdk::Go)
     }
 }

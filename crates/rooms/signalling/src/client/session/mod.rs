@@ -80,8 +80,8 @@ pub(crate) struct Session {
     pub(super) events: mpsc::Receiver<Event>,
     /// Its offer and tracks are taken at the start.
     pub(super) request: wire::JoinRequest,
-    /// Whether the client must get callers as Opus, whatever its descriptions list.
-    pub(super) decodes_only_opus: bool,
+    /// Whether the client's descriptions need the corrections for LiveKit's Go SDK.
+    pub(super) is_go_sdk: bool,
     /// Whether media has flowed.
     pub(super) has_connected: bool,
     pub(super) tracks: Tracks,

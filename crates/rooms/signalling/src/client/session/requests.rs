@@ -124,8 +124,8 @@ impl Session {
     }
 
     fn description(&mut self, sdp: &str, connection: &mut Connection) -> Result<Description, End> {
-        let description = if self.decodes_only_opus {
-            Description::parse_opus_only(sdp)
+        let description = if self.is_go_sdk {
+            Description::parse_from_go_sdk(sdp)
         } else {
             Description::parse(sdp)
         };

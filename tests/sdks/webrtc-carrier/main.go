@@ -3,7 +3,7 @@
 //	webrtc-carrier offer|answer lite|full
 //
 // It writes its session description to the standard output, and reads the peer's from the standard input, each as one
-// JSON string. It is in this module to share its version of Pion.
+// JSON string.
 package main
 
 import (
