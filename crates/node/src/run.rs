@@ -74,6 +74,8 @@ const TRANSCRIPTION_TIMEOUT: Duration = Duration::from_secs(5);
 const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the node may take to shut down after a critical task or a thread has panicked.
 const PANIC_TIMEOUT: Duration = Duration::from_secs(30);
+/// The niceness of the node's threads. Those for SIP and media have −15, and so get three times as much of a full machine.
+const NICENESS: i32 = -10;
 
 /// The command that has started the node.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -86,6 +88,7 @@ pub(crate) enum Mode {
 
 /// Runs a node until it is stopped.
 pub(crate) fn run(config: &Config, managed: Option<Managed>, mode: Mode) -> Result<()> {
+    raise_priority();
     // Tokio starts one worker for each core that the process may use.
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
@@ -579,4 +582,10 @@ fn raise_descriptor_limit() {
     if let Err(error) = raised {
         tracing::warn!(%error, "the limit of open files could not be raised");
     }
+}
+
+/// Keeps busy media threads from starving the heartbeats of Raft and failover. Only threads that start later inherit it.
+fn raise_priority() {
+    // Without the privilege, the media threads have the normal priority too.
+    let _ = rustix::process::setpriority_process(None, NICENESS);
 }

@@ -36,6 +36,11 @@ fn late_invites_get_503_and_calls_go_on() {
     until("signalling has the priority of media", || {
         (nice("sip-1") == nice("rtp-0")).then_some(())
     });
+    let level = |name| nice(name).parse::<i32>().expect("a number");
+    assert!(
+        level("tokio") - level("rtp-0") <= 5,
+        "media would starve the heartbeats"
+    );
 
     node.signal("STOP");
     until("the node has stopped", || {
