@@ -18,11 +18,11 @@ SIPS_PORT = 5061
 
 
 def as_service():
-    """Returns the prefix of a command that runs as an ordinary user, with the unit's capabilities and priority."""
+    """Returns the prefix of a command that runs as an ordinary user, with the unit's capabilities."""
     unit = dict(re.findall(r"(?m)^(\w+)=(.*)$", (ROOT / "cluster/tandem.service").read_text()))
     capabilities = ",".join(unit["AmbientCapabilities"].lower().replace("cap_", "+").split())
     return [
-        "nice", "-n", unit["Nice"], "setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups", "--no-new-privs",
+        "setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups", "--no-new-privs",
         f"--inh-caps=-all,{capabilities}", f"--ambient-caps=-all,{capabilities}",
     ]
 
