@@ -288,6 +288,28 @@ mod tests {
         }
     }
 
+    #[test]
+    fn every_accepted_uri_has_a_valid_target_at_its_host() {
+        let mut texts = vec![String::new()];
+        for _ in 0..6 {
+            texts = texts
+                .iter()
+                .flat_map(|text| "1 :@;?".chars().map(move |next| format!("{text}{next}")))
+                .collect();
+            for value in texts.iter().map(|text| format!("<sip:{text}>")) {
+                let Ok(address) = NameAddr::parse(value.as_bytes()) else {
+                    continue;
+                };
+                let uri = address.uri();
+                let written = uri.as_target();
+                let target = Uri::parse(&written).expect(&value);
+                assert_eq!(target.host(), uri.host(), "{value}");
+                assert_eq!(target.port(), uri.port(), "{value}");
+                assert_eq!(target.user().is_empty(), uri.user().is_empty(), "{value}");
+            }
+        }
+    }
+
     fn tag(text: &str) -> Result<Option<Vec<u8>>, HeaderError> {
         NameAddr::parse(text.as_bytes()).map(|value| value.tag().map(<[u8]>::to_vec))
     }

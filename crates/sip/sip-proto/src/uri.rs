@@ -7,6 +7,7 @@ use crate::span::Span;
 static HOST: [bool; 256] = alphanumeric_and(b"-._");
 /// Octets that no URI contains.
 static FOREIGN: [bool; 256] = class(b" \t\n\x0c\r<>\"\0");
+const ESCAPED_AT: &[u8] = b"%40";
 
 /// A URI and its parts (RFC 3261 §19.1). Escapes are not decoded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -160,21 +161,22 @@ impl<'a> Uri<'a> {
     }
 
     /// The URI without the parts that a Request-URI must not have: header fields (RFC 3261 §19.1.1), and a user that is
-    /// empty or has blanks. An `@` in the user is escaped.
+    /// empty or has blanks. An `@` that would be taken for the end of the user is escaped.
     #[must_use]
     pub fn as_target(&self) -> Cow<'a, [u8]> {
         let target = &self.raw[..self.raw.len() - self.parts.headers.length()];
-        if self.parts.user.length() == 0
-            && self.is_sip()
-            && let Some(at) = memchr::memchr(b'@', target)
-        {
-            return [self.scheme(), b":", &target[at + 1..]].concat().into();
+        let Some(at) = memchr::memchr(b'@', target).filter(|_| self.is_sip()) else {
+            return target.into();
+        };
+        let (before, after) = (&target[..at], &target[at + 1..]);
+        if self.user().is_empty() {
+            // Without the user, an `@` in a parameter would turn the host into a user.
+            let pieces: Vec<_> = after.split(|octet| *octet == b'@').collect();
+            let escaped = pieces.join(ESCAPED_AT);
+            return [self.scheme(), b":", &escaped].concat().into();
         }
-        if self.is_sip()
-            && self.user().contains(&b'@')
-            && let Some(at) = memchr::memchr(b'@', target)
-        {
-            return [&target[..at], b"%40", &target[at + 1..]].concat().into();
+        if self.user().contains(&b'@') {
+            return [before, ESCAPED_AT, after].concat().into();
         }
         target.into()
     }
