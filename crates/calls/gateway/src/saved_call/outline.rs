@@ -9,45 +9,22 @@ use std::net::Ipv4Addr;
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_call_log::{CallRecord, Direction, Parties, Times};
-use tandem_failover_io::Saved;
-use tandem_model::{AnchoredClock, CallId, PhoneNumber, Residency, Timestamp};
+use tandem_model::{AnchoredClock, CallId, PhoneNumber, Timestamp};
 use tandem_wire::internal as wire;
 
 use super::clock;
 use crate::record;
-use crate::services::Services;
 
-/// The state to copy: the saved state of a live call, and its outline if some regions must not have that state.
-pub(crate) fn around(
-    state: Bytes,
-    clock: AnchoredClock,
-    residency: Residency,
-    id: &CallId,
-    services: &Services,
-) -> Saved {
-    let mut outline = Bytes::new();
-    if residency.is_restricted()
-        && let Some(record) = services.plane.calls().get(id)
-    {
-        outline = encode(&record);
-    }
-    Saved {
-        state,
-        residency,
-        outline,
-        floating_port: None,
-        clock: Some(clock),
-    }
-}
-
-fn encode(record: &CallRecord) -> Bytes {
+/// The outline of a live call. `is_ringing` holds until the caller has confirmed the answer, which must not be billed before.
+pub(crate) fn encode(record: &CallRecord, is_ringing: bool) -> Bytes {
     // The part after the @ is often the address of the phone (RFC 3261 §8.1.1.4).
     let local_id = record.sip_call_id.split('@').next().unwrap_or_default();
+    let answered = record.times.answered.filter(|_| !is_ringing);
     let outline = wire::CallOutline {
         sip_call_id: local_id.to_owned(),
         is_outbound: record.direction == Direction::Outbound,
         started_unix_nanos: record.times.started.unix_nanos,
-        answered_unix_nanos: record.times.answered.map(|at| at.unix_nanos),
+        answered_unix_nanos: answered.map(|at| at.unix_nanos),
     };
     outline.encode_to_vec().into()
 }
@@ -90,21 +67,35 @@ pub(crate) fn record(
 mod tests {
     use super::*;
 
-    #[test]
-    fn outline_has_no_number_and_no_address() {
-        let id = CallId::from_random(1);
-        let parties = Parties {
+    fn parties() -> Parties {
+        Parties {
             from: PhoneNumber::new("+4930111"),
             to: PhoneNumber::new("+4930222"),
             source: (Ipv4Addr::new(192, 0, 2, 7), 5060).into(),
             transport: "UDP",
-        };
+        }
+    }
+
+    #[test]
+    fn unconfirmed_answer_is_not_billed() {
+        let id = CallId::from_random(1);
+        let mut call = record::begun(&id, Direction::Inbound, parties());
+        call.times.answered = Some(call.times.started);
+        let read = |is_ringing| record(&id, encode(&call, is_ringing), None).expect("a record");
+        assert_eq!(read(true).times.answered, None);
+        assert_eq!(read(true).final_status, None);
+        assert_eq!(read(false).times.answered, call.times.answered);
+    }
+
+    #[test]
+    fn outline_has_no_number_and_no_address() {
+        let id = CallId::from_random(1);
         let call = CallRecord {
             sip_call_id: "a84b4c76@192.0.2.7".into(),
             identity: Some("sip_+4930111".into()),
-            ..record::begun(&id, Direction::Outbound, parties)
+            ..record::begun(&id, Direction::Outbound, parties())
         };
-        let outline = encode(&call);
+        let outline = encode(&call, false);
         let text = String::from_utf8_lossy(&outline).into_owned();
         assert!(!text.contains("4930") && !text.contains("192.0"), "{text}");
         let read = record(&id, outline, None).expect("a record");

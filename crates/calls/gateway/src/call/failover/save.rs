@@ -121,14 +121,19 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
 
     // The outline is all that a node outside the call's regions may keep: enough to report the call's end.
     let residency = call.info.residency.clone();
-    let mut saved = outline::around(
+    let mut outline = Bytes::new();
+    if residency.is_restricted()
+        && let Some(record) = cx.services.plane.calls().get(&call.id)
+    {
+        outline = outline::encode(&record, is_ringing);
+    }
+    let saved = Saved {
         state,
-        call.parts.details.clock(),
         residency,
-        &call.id,
-        cx.services,
-    );
-    saved.floating_port = floating_port;
+        outline,
+        floating_port,
+        clock: Some(call.parts.details.clock()),
+    };
     let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true
