@@ -73,10 +73,12 @@ impl Offering {
                     "the audio of a carrier has stopped at this gateway, but reaches node {node}, so its calls are moved"
                 ));
                 if let Some(call) = examined.iter().find(|call| call.id == trial) {
-                    self.replication
-                        .paths()
-                        .lost()
-                        .handle_loss(call.peer, node, Instant::now());
+                    self.replication.paths().lost().handle_loss(
+                        call.peer,
+                        call.id.project(),
+                        node,
+                        Instant::now(),
+                    );
                 }
                 self.move_affected(&affected, node, goals).await;
             }
