@@ -4,8 +4,10 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from books import Quirk
+from carrier import RegionalPhone
 from echo_calls import EchoCarrier
 from floating import FLOATING_IP, LanWorld
+from kit.api import new_trunk
 from kit.node import SIP_PORT
 from kit.wait import DEADLINE_SECONDS, until
 from moves import CALM_PACKETS, await_complaint
@@ -13,6 +15,7 @@ from moves import CALM_PACKETS, await_complaint
 MAX_GAP_SECONDS = 5
 # Far less than the 32 s for which a call waits for its ACK, and the 35 s for which a callee waits for its caller.
 MAX_EXTRA_LEG_SECONDS = 10
+OFFICE_HOST = 30
 
 
 def drop_at(host, match):
@@ -32,22 +35,61 @@ def call_first_node(world, count):
         world.call_in(quirk=Quirk.NONE, ip=world[1].ip)
 
 
+def cut_first_node_off(world):
+    """Drops all packets between node 1 and the carrier, and waits until the calls of that node have moved."""
+    drop_at(world[1], f"ip saddr {world.carrier_host.ip}")
+    drop_at(world.carrier_host, f"ip saddr {world[1].ip}")
+    until("node 1 has no calls", lambda: not world[1].metric("tandem_calls_active"))
+
+
 def lost_path():
     with LanWorld() as world:
         call_first_node(world, 4)
         on_hold, *talking = world.legs
         on_hold.hold()
         world.await_copies()
-        drop_at(world[1], f"ip saddr {world.carrier_host.ip}")
-        drop_at(world.carrier_host, f"ip saddr {world[1].ip}")
 
-        until("node 1 has no calls", lambda: not world[1].metric("tandem_calls_active"))
+        cut_first_node_off(world)
         on_hold.resume()
         world.await_echo()
         assert max(leg.longest_gap() for leg in talking) < MAX_GAP_SECONDS, world.describe_gap(talking)
         await_complaint(world[2], "so its calls are moved")
         world.end_calls()
         return world.describe_gap(talking)
+
+
+def prepare_second_leg(world):
+    """Lets node 1 lose its path to the carrier. Returns a phone that still reaches that node, and a trunk to the carrier."""
+    trunk = world.add_outbound_trunk(world.carrier, source_ip="", numbers=["+4930111"])
+    call_first_node(world, 4)
+    world.await_copies()
+    cut_first_node_off(world)
+    world.phone_hosts["office"] = world.add_host(OFFICE_HOST)
+    return world.start(RegionalPhone(world, "office", (world[1].ip, SIP_PORT))), trunk
+
+
+def refer_after_lost_path():
+    with LanWorld() as world:
+        phone, trunk = prepare_second_leg(world)
+        fields = new_trunk()["trunk"] | {"allowed_addresses": [phone.ip], "refer_trunk_id": trunk}
+        inbound = world[1].insist("SIP/CreateSIPInboundTrunk", lambda: {"trunk": fields})
+        rule = {"name": "office", "trunk_ids": [inbound["sip_trunk_id"]], "rule": {"dispatch_rule_direct": {"room_name": "echo"}}}
+        world[1].apply([{"dispatch_rule": rule}])
+        world.await_same_revision()
+
+        call = phone.call(inbound["name"]).ends_with(200)
+        assert call.refer("+4930222").transfer_status() == 200
+
+
+def wait_fallback_after_lost_path():
+    with LanWorld() as world:
+        phone, trunk = prepare_second_leg(world)
+        waiting = {"tandem.wait.timeout": "1s", "tandem.wait.fallback": "number:+4930222", "tandem.wait.trunk": trunk}
+        number = world[1].add_route(waiting)["name"]
+        world.await_same_revision()
+
+        phone.call(number).ends_with(200)
+        until("the fallback number is called", lambda: any("+4930222" in leg.dialog.local for leg in list(world.carrier.legs.values())))
 
 
 def carrier_without_audio():
@@ -104,4 +146,4 @@ def repeated_invite_after_power_loss():
     return repeat_invite(lambda node: node.power_off())
 
 
-LONG_TESTS = [lost_path, carrier_without_audio, repeated_invite, repeated_invite_after_power_loss]
+LONG_TESTS = [lost_path, refer_after_lost_path, wait_fallback_after_lost_path, carrier_without_audio, repeated_invite, repeated_invite_after_power_loss]

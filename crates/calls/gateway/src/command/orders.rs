@@ -158,6 +158,8 @@ pub struct Referred {
 pub(crate) struct ReferTarget {
     /// The call whose peer sent the REFER.
     pub(crate) referrer: Referrer,
+    /// The id of that call, which may end before the target is looked up.
+    pub(crate) referrer_id: CallId,
     pub(crate) refer_request: ReferRequest,
 }
 

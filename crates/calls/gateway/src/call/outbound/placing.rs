@@ -197,14 +197,25 @@ fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), NotT
         .map_err(NotTaken::from)
 }
 
-/// Declines a call whose carrier this gateway no longer hears, if the gateway that does hear it can place the call.
-fn check_path(order: &CallOrder, services: &Services) -> Result<(), NotTaken> {
-    let declines = |flow: &Flow| {
+/// Whether this gateway no longer hears the carrier of a call, and the gateway that does hear it can place the call.
+///
+/// [`begin`] asks this only if a requester can turn to another gateway. For any other call, ask once before [`begin`],
+/// and ring a declined call as a branch.
+pub(in crate::call) fn declines_call(
+    request: &OutboundRequest,
+    targets: &[Flow],
+    services: &Services,
+) -> bool {
+    targets.iter().any(|flow| {
         services
             .replication
-            .declines_call(&order.request, flow.peer.ip(), &services.outbound)
-    };
-    if order.requester.awaits_invite() && order.targets.iter().any(declines) {
+            .declines_call(request, flow.peer.ip(), &services.outbound)
+    })
+}
+
+/// Sends the requester of a declined call on to another gateway.
+fn check_path(order: &CallOrder, services: &Services) -> Result<(), NotTaken> {
+    if order.requester.awaits_invite() && declines_call(&order.request, &order.targets, services) {
         let text = "the gateway has lost its path to the carrier";
         return Err(NotTaken::new(ReasonCode::GatewaysAway, text));
     }

@@ -233,6 +233,7 @@ pub(super) fn handle_refer(
     }
     let referral = ReferTarget {
         referrer,
+        referrer_id: call.id.clone(),
         refer_request,
     };
     refer_in::look_up_referred(referral, request, &resolver, cx.node());

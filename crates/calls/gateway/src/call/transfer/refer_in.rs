@@ -258,6 +258,12 @@ pub(super) fn look_up_referred(
 pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
     let mut targets = referred.found.unwrap_or_default();
     targets.truncate(MAX_TARGETS);
+    // Only this node can replace one of its own calls.
+    if authority::replaced_call(&referred.referral.refer_request, cx.services).is_none()
+        && placing::declines_call(&referred.request, &targets, cx.services)
+    {
+        return ring_declined(&referred.referral, *referred.request, cx);
+    }
     let id = referred.request.call.clone();
     let referrer = referred.referral.referrer.slot;
     let span = cx
@@ -279,6 +285,15 @@ pub(crate) fn begin_referred(referred: Referred, cx: &mut CallContext<'_>) {
         // It has been counted since the REFER, so that a limit could refuse the REFER itself.
         cx.services.usage.cancel(&id);
     }
+}
+
+/// Rings a call as a branch, because this gateway has lost its path to the carrier.
+fn ring_declined(referral: &ReferTarget, request: OutboundRequest, cx: &CallContext<'_>) {
+    // The call has been counted since the REFER, and the gateway that places it counts it again.
+    cx.services.usage.cancel(&request.call);
+    let catalog = cx.services.plane.catalog_of(request.call.project());
+    let branch = as_branch(request, &referral.refer_request, &catalog);
+    pending::ring(referral.referrer, &referral.referrer_id, branch, cx);
 }
 
 /// Sends a call to its number over the trunk, in place of the URI in the REFER. Phones write this node's host into the

@@ -2,7 +2,8 @@
 //!
 //! The *fallback number* is called when a caller has waited too long for an agent or a person. `order` looks up the
 //! trunk, `begin` places the call on this thread, and `settle` keeps or cancels it when the wait is over. A call that
-//! needs more than this thread can do, such as a route set, is passed to `ringing` instead.
+//! needs more than this thread can do, such as a route set or another gateway's path to the carrier, is passed
+//! to `ringing` instead.
 
 use slotmap::SparseSecondaryMap;
 use tandem_model::{ForwardingReason, PhoneNumber, ReasonCode, TrunkId};
@@ -153,6 +154,13 @@ fn request(
 pub(crate) fn begin(caller: Slot, order: CallOrder, cx: &mut CallContext<'_>) {
     if cx.fallback_calls.roles.remove(caller).is_none() {
         return;
+    }
+    if placing::declines_call(&order.request, &order.targets, cx.services) {
+        return cx.with_call(caller, |call, cx| {
+            ringing::ring_fallback_number(call, order.request, cx);
+            // The copy of the caller needs its new bridge.
+            call.drive(cx);
+        });
     }
     let id = order.request.call.clone();
     placing::begin(order, cx);
