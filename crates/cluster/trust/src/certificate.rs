@@ -102,10 +102,16 @@ impl NodeCertificate {
         (self.valid_from..=self.expires_at).contains(&now)
     }
 
+    /// The time of the signing by the signer's clock, rounded down to a second.
+    #[must_use]
+    pub fn signed_at(&self) -> SystemTime {
+        self.valid_from + BACKDATE
+    }
+
     /// Whether half of the lifetime is over, or the clock has been set back to before it.
     #[must_use]
     pub fn is_due(&self, now: SystemTime) -> bool {
-        let signed_at = self.valid_from + BACKDATE;
+        let signed_at = self.signed_at();
         let lifetime = self.expires_at.duration_since(signed_at);
         now < self.valid_from || now >= signed_at + lifetime.unwrap_or_default() / 2
     }

@@ -9,7 +9,7 @@ use tandem_catalog::trust::Authority;
 
 use crate::anchors::Anchors;
 use crate::authority::AuthorityKey;
-use crate::certificate::{BACKDATE, Claims, NodeCertificate, now, show};
+use crate::certificate::{Claims, NodeCertificate, now, show};
 use crate::key::PublicKey;
 
 /// A node's certificate, with the authorities that the node must accept. It contains no secret.
@@ -110,7 +110,7 @@ impl Issued {
         if self.certificate.is_valid_at(own) {
             return Ok(());
         }
-        let signer = self.certificate.valid_from + BACKDATE;
+        let signer = self.certificate.signed_at();
         Err(WrongClock { own, signer })
     }
 

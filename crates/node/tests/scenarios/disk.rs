@@ -23,6 +23,20 @@ pub(crate) fn shell(script: &str, data: &Path) -> Command {
     command
 }
 
+/// Runs the node with `faults.c`. A fault lasts while a file of its name is in `dir`.
+pub(crate) fn command_with_faults(dir: &Path) -> Command {
+    let library = dir.join("faults.so");
+    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scenarios/disk/faults.c");
+    let built = Command::new("cc")
+        .args(["-shared", "-fPIC", source, "-o"])
+        .arg(&library)
+        .status();
+    assert!(built.expect("cc runs").success());
+    let mut command = Command::new(TANDEM);
+    command.env("LD_PRELOAD", library).current_dir(dir);
+    command
+}
+
 fn create_trunk(node: &Node, number: usize) -> (u16, Value) {
     let trunk =
         json!({"trunk": {"name": format!("t{number}"), "numbers": [format!("+4930{number:06}")]}});
@@ -169,15 +183,7 @@ fn failing_writes_keep_calls() {
 #[test]
 fn slow_disk_and_clock_jumps_keep_calls() {
     let dir = tempfile::tempdir().expect("a folder");
-    let library = dir.path().join("faults.so");
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scenarios/disk/faults.c");
-    let built = Command::new("cc")
-        .args(["-shared", "-fPIC", source, "-o"])
-        .arg(&library)
-        .status();
-    assert!(built.expect("cc runs").success());
-    let mut command = Command::new(TANDEM);
-    command.env("LD_PRELOAD", library).current_dir(dir.path());
+    let command = command_with_faults(dir.path());
     let node = Node::start_by(command, &dir.path().join("data"), &["--answer", "at-once"]);
     node.sip_api("CreateSIPDispatchRule", &direct("echo", ""));
     let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);

@@ -163,7 +163,12 @@ impl Cluster {
     }
 
     pub(crate) fn restart(&mut self, node: usize) {
-        let child = Command::new(TANDEM)
+        self.restart_by(Command::new(TANDEM), node);
+    }
+
+    /// Like [`Self::restart`], with a command that has its own environment or working directory.
+    pub(crate) fn restart_by(&mut self, mut command: Command, node: usize) {
+        let child = command
             .args(["serve", "--config"])
             .arg(self.dir.path().join(format!("{node}.toml")))
             .envs(self.environment.iter().cloned())

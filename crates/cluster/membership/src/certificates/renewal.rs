@@ -6,11 +6,12 @@
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tandem_control_plane::Leader;
+use tandem_model::{AnchoredClock, Timestamp};
 use tandem_tasks::{coarse_sleep, lock};
 use tandem_trust::{Issued, PublicKey, Trust, WrongClock, connect_to_voter, now};
 use tandem_wire::internal as wire;
@@ -278,7 +279,22 @@ impl Renewal {
             return Ok(Renewed::NeedsNextKey);
         }
         let issued = Issued::from_bytes(&issued).map_err(Failure::no_answer)?;
+        self.note_clock(address, &issued);
         Ok(Renewed::Issued(Box::new(issued)))
+    }
+
+    /// Reads a voter's clock from the certificate that it has just signed. A node whose own clock is far behind has no
+    /// other reading, because it rejects the voters' certificates for heartbeats.
+    fn note_clock(&self, address: &str, issued: &Issued) {
+        let plane = self.signer.plane();
+        let voters = plane.voters();
+        let Some((&voter, _)) = voters.iter().find(|(_, known)| known.as_str() == address) else {
+            return;
+        };
+        let since_epoch = issued.certificate().signed_at().duration_since(UNIX_EPOCH);
+        let signed_at = Timestamp::default().saturating_add(since_epoch.unwrap_or_default());
+        let clock = AnchoredClock::new(signed_at, Instant::now());
+        plane.peers().clock().note_member(voter, clock);
     }
 
     fn is_better(&self, issued: &Issued) -> bool {

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
@@ -230,7 +231,7 @@ fn nodes_return_after_a_rotation_and_after_expiry() {
         let config = TrustConfig {
             directory: Directory::new(cluster.folder(node).join("trust")),
             files: None,
-            lifetime: std::time::Duration::ZERO,
+            lifetime: Duration::ZERO,
         };
         let expires_at = Trust::open(config).expect("opens").expires_at();
         wait_until("the certificate expires", || {
@@ -253,6 +254,30 @@ fn voter_that_has_missed_a_rotation_helps_to_elect_a_leader() {
     cluster.kill(0);
     cluster.restart(2);
     make_rule(&cluster, 2, "2");
+}
+
+#[test]
+fn node_that_starts_far_behind_takes_the_time_of_the_voters() {
+    let mut cluster = Cluster::start();
+    let rotated = rotate(&cluster, 0);
+    wait_for_authority(&cluster, 0, &rotated["authority"]);
+    cluster.kill(2);
+    std::fs::write(cluster.path().join("hour-behind"), "").expect("written");
+    let command = crate::disk::command_with_faults(cluster.path());
+
+    cluster.restart_by(command, 2);
+
+    until("the node names the cause", || {
+        let status = cluster.status(2)?;
+        let problem = status["certificate_problem"].as_str()?;
+        problem.contains("a clock is wrong").then_some(())
+    });
+    until("the node dates its data by the voters' time", || {
+        let health = cluster.ask(2, "tandem.admin.v1.Admin/GetHealth", &json!({}));
+        // Without the fraction and the time zone, which is UTC.
+        let time = humantime::parse_rfc3339_weak(health["time"].as_str()?.get(..19)?).ok()?;
+        (time + Duration::from_mins(5) > tandem_trust::now()).then_some(())
+    });
 }
 
 #[test]
