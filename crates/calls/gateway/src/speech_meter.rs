@@ -47,9 +47,7 @@ impl CallMeter {
         if !project.is_default() {
             self.usage.add_speech(project, usage);
         }
-        if !self.plane.calls().add_speech_usage(&self.call, usage) {
-            tracing::warn!(call = %self.call, %project, ?usage, "speech is not billed, because the call's record is erased, or the call has moved to another node");
-        }
+        self.plane.calls().add_speech_usage(&self.call, usage);
     }
 }
 

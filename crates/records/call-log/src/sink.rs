@@ -1,6 +1,6 @@
 //! The interface through which changed call records reach a database. The crate `call-store` implements it.
 
-use tandem_model::Residency;
+use tandem_model::{ProjectId, Residency, SpeechUsage};
 
 use crate::CallRecord;
 
@@ -26,6 +26,9 @@ pub enum RecordChange {
 pub trait RecordSink: Send + Sync {
     /// Called on a SIP thread while the record is locked, so it must not block.
     fn record_changed(&self, change: RecordChange, record: Box<CallRecord>);
+
+    /// Bills speech whose call has no record at this node any more. It must not block either.
+    fn add_late_speech(&self, project: ProjectId, usage: SpeechUsage);
 }
 
 /// The fields whose change makes a live call be stored again. Copying them allocates nothing.

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use tandem_call_log::{CallRecord, RecordChange};
-use tandem_model::{AnchoredClock, CallId, Region, Residency, Timestamp};
+use tandem_model::{AnchoredClock, CallId, ProjectId, Region, Residency, SpeechUsage, Timestamp};
 use tandem_sip_trace::Capture;
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
@@ -23,7 +23,7 @@ use tandem_wire::internal::record_entry::Change;
 use crate::gaps::Gap;
 use crate::peaks::Peaks;
 use crate::waiting_traces::WaitingTraces;
-use crate::{Retention, codec};
+use crate::{Retention, codec, late_speech};
 
 /// The time between two heartbeats while calls are open. An estimated end is early by at most this.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
@@ -169,6 +169,12 @@ impl Entries {
             &Residency::ANYWHERE,
             gap.until,
         )
+    }
+
+    pub(crate) fn late_speech(&self, project: ProjectId, usage: SpeechUsage) -> wire::RecordEntry {
+        let change = Change::Peak(late_speech::to_peak(project, usage));
+        self.author
+            .entry(Some(change), &Residency::ANYWHERE, tandem_telemetry::now())
     }
 
     /// Takes a call out of the open ones, and returns the change to store: its record, or `HandedOver` if it was open

@@ -1,10 +1,11 @@
 //! The queue of changed call records between the SIP threads and the thread that writes them to disk.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use tandem_call_log::{CallRecord, RecordChange, RecordSink};
 use tandem_limits::ProjectShares;
-use tandem_model::Timestamp;
+use tandem_model::{ProjectId, SpeechUsage, Timestamp};
 use tandem_tasks::lock;
 
 use crate::gaps::{GapCause, GapFiles};
@@ -20,6 +21,8 @@ const MAX_FLOODED: usize = 200;
 #[derive(Clone)]
 pub(crate) struct Intake {
     queue: Arc<Mutex<Queue>>,
+    /// Summed for each project, which bounds its size.
+    late_speech: Arc<Mutex<BTreeMap<ProjectId, SpeechUsage>>>,
     wake_writer: Arc<dyn Fn() + Send + Sync>,
 }
 
@@ -40,6 +43,7 @@ impl Intake {
     pub(crate) fn new(wake_writer: impl Fn() + Send + Sync + 'static) -> Self {
         Self {
             queue: Arc::default(),
+            late_speech: Arc::default(),
             wake_writer: Arc::new(wake_writer),
         }
     }
@@ -51,6 +55,10 @@ impl Intake {
             gaps.note(GapCause::Dropped, since);
         }
         queue.changes
+    }
+
+    pub(crate) fn take_late_speech(&self) -> BTreeMap<ProjectId, SpeechUsage> {
+        std::mem::take(&mut *lock(&self.late_speech))
     }
 
     fn queue(&self) -> MutexGuard<'_, Queue> {
@@ -75,6 +83,13 @@ impl RecordSink for Intake {
         if is_first_end {
             (self.wake_writer)();
         }
+    }
+
+    fn add_late_speech(&self, project: ProjectId, usage: SpeechUsage) {
+        lock(&self.late_speech)
+            .entry(project)
+            .or_default()
+            .add(usage);
     }
 }
 

@@ -15,6 +15,7 @@ mod feed;
 mod flush_schedule;
 mod gaps;
 mod intake;
+mod late_speech;
 mod local;
 mod outbox;
 mod owner;

@@ -157,6 +157,9 @@ impl Writer {
         let mut entries = self
             .entries
             .make(self.intake.take(&self.gaps), circumstances);
+        for (project, usage) in self.intake.take_late_speech() {
+            entries.push(self.entries.late_speech(project, usage));
+        }
         let had_unsaved = !self.unsaved.is_empty();
         entries.splice(..0, std::mem::take(&mut self.unsaved));
         if self.write(&entries, false).is_ok() {

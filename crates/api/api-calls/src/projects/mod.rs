@@ -222,7 +222,7 @@ impl ProjectService {
         let period = Period::new(unix_seconds(days.start)..unix_seconds(days.end), 0, now);
         let period = period.map_err(|error| ApiError::invalid(error.to_string()))?;
         let created_at = self.visible(id).map(|project| project.stamps.created_at);
-        // Boxed, because it has three requests to all nodes in flight.
+        // Boxed, because it has four requests to all nodes in flight.
         Ok(Box::pin(self.usage.read(id, created_at, period)).await)
     }
 

@@ -36,9 +36,10 @@ impl UsageReader {
         created_at: Option<Timestamp>,
         period: Period,
     ) -> wire::ProjectUsage {
-        let (inbound, outbound, losses) = tokio::join!(
+        let (inbound, outbound, late, losses) = tokio::join!(
             self.rows(project, period, Direction::Inbound),
             self.rows(project, period, Direction::Outbound),
+            self.records.late_speech(project, period),
             self.losses(created_at, period),
         );
         let problems: BTreeSet<_> = [
@@ -46,6 +47,7 @@ impl UsageReader {
             &inbound.by_kind,
             &outbound.all,
             &outbound.by_kind,
+            &late,
         ]
         .into_iter()
         .flat_map(|stats| problems(&stats.missing_nodes, &stats.problems))
@@ -53,6 +55,7 @@ impl UsageReader {
         .collect();
         let mut speech = inbound.speech();
         speech.add(outbound.speech());
+        speech.add(late.late_speech());
         let part = |kind| wire::UsagePart {
             inbound: Some(inbound.of_kind(kind)),
             outbound: Some(outbound.of_kind(kind)),

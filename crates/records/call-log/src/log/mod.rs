@@ -286,19 +286,19 @@ impl CallLog {
     }
 
     /// Adds work of a speech server or recogniser to a call. The call may have ended, as it usually has when its message is
-    /// transcribed. Returns `false` if its record is no longer in memory.
-    pub fn add_speech_usage(&self, id: &CallId, usage: SpeechUsage) -> bool {
+    /// transcribed. If the call has moved to another node or was erased, the work is billed to its project without a record.
+    pub fn add_speech_usage(&self, id: &CallId, usage: SpeechUsage) {
         if let Some(record) = self.shard(id).get_mut(id) {
             record.details.speech.add(usage);
-            return true;
+            return;
         }
         // Held until the record is queued, so that an earlier sum cannot overtake this one.
         let mut ended = self.ended();
-        let Some(record) = ended.add_speech_usage(id.as_str(), usage) else {
-            return false;
-        };
-        self.store(RecordChange::Amended, Box::new(record));
-        true
+        if let Some(record) = ended.add_speech_usage(id.as_str(), usage) {
+            self.store(RecordChange::Amended, Box::new(record));
+        } else if let Some(sink) = self.inner.sink.get() {
+            sink.add_late_speech(id.project(), usage);
+        }
     }
 
     /// Sets the number of RTP packets that arrived after the end of a call. Returns the `Call-ID` if the record still

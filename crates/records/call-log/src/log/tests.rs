@@ -89,14 +89,26 @@ fn oldest_ended_calls_are_dropped() {
     }
 }
 
-struct BilledCharacters(SyncSender<u64>);
+/// The characters of an amended record, or of speech without a record.
+#[derive(PartialEq, Debug)]
+enum Billed {
+    InRecord(u64),
+    Late(u64),
+}
+
+struct BilledCharacters(SyncSender<Billed>);
 
 impl RecordSink for BilledCharacters {
     fn record_changed(&self, change: RecordChange, record: Box<CallRecord>) {
         if change == RecordChange::Amended {
-            let characters = record.details.speech.speech_characters;
-            self.0.try_send(characters).expect("few changes");
+            let billed = Billed::InRecord(record.details.speech.speech_characters);
+            self.0.try_send(billed).expect("few changes");
         }
+    }
+
+    fn add_late_speech(&self, _: ProjectId, usage: SpeechUsage) {
+        let billed = Billed::Late(usage.speech_characters);
+        self.0.try_send(billed).expect("few changes");
     }
 }
 
@@ -116,21 +128,26 @@ fn pinned_call_is_billed_after_it_has_left_the_ring() {
         let pin = calls.pin(&id);
         drop(calls.pin(&id));
         calls.end(&id, LATER, |_| {});
-        assert!(calls.add_speech_usage(&id, SPEECH));
+        calls.add_speech_usage(&id, SPEECH);
 
         calls.begin(record(2));
         calls.end(&record(2).id, LATER, |_| {});
 
-        assert!(calls.add_speech_usage(&id, SPEECH));
-        assert_eq!(Vec::from_iter(billed.try_iter()), [5, 10]);
+        calls.add_speech_usage(&id, SPEECH);
         drop(pin);
-        assert!(!calls.add_speech_usage(&id, SPEECH));
+        calls.add_speech_usage(&id, SPEECH);
+        assert_eq!(
+            Vec::from_iter(billed.try_iter()),
+            [Billed::InRecord(5), Billed::InRecord(10), Billed::Late(5)]
+        );
     }
 }
 
 #[test]
 fn erasure_reaches_a_pinned_call() {
     let calls = CallLog::default();
+    let (sink, billed) = sync_channel(10);
+    calls.store_in(Box::new(BilledCharacters(sink)));
     let id = record(1).id;
     calls.begin(record(1));
     let _pin = calls.pin(&id);
@@ -138,7 +155,8 @@ fn erasure_reaches_a_pinned_call() {
 
     assert_eq!(calls.erase("15550100").len(), 1);
 
-    assert!(!calls.add_speech_usage(&id, SPEECH));
+    calls.add_speech_usage(&id, SPEECH);
+    assert_eq!(Vec::from_iter(billed.try_iter()), [Billed::Late(5)]);
 }
 
 #[test]

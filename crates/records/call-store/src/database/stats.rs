@@ -17,7 +17,7 @@ use crate::gaps::GAP_DIMENSION;
 use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::{Dialect, Row, Sql, Value, placeholders};
 use crate::stats::{Group, SUM_COLUMNS};
-use crate::{Dimension, Period, StoreError, Sums};
+use crate::{Dimension, Period, StoreError, Sums, late_speech};
 
 const NANOS: u64 = 1_000_000_000;
 const KEY_COLUMNS: &str =
@@ -297,10 +297,14 @@ pub(super) fn dimensions(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, St
     Ok(rows.iter().map(|row| row.text("name").to_owned()).collect())
 }
 
-/// The columns of [`dimensions`] in which every call of a project counts, and that of the gaps.
+/// The columns of [`dimensions`] in which every call of a project counts, and those of gaps and of late speech.
 fn totals(sql: &mut dyn Sql, step: u64) -> Result<Vec<String>, StoreError> {
     let mut names = dimensions(sql, step)?;
-    names.retain(|name| ProjectId::split(name).1 == Dimension::All.name() || name == GAP_DIMENSION);
+    names.retain(|name| {
+        ProjectId::split(name).1 == Dimension::All.name()
+            || name == GAP_DIMENSION
+            || late_speech::is_dimension(name)
+    });
     Ok(names)
 }
 

@@ -12,6 +12,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use crate::gaps::GAP_DIMENSION;
+use crate::late_speech;
 use crate::period::{HOUR, round_down};
 
 const NANOS: u64 = 1_000_000_000;
@@ -160,7 +161,11 @@ fn started_at(entry: &wire::RecordEntry) -> Option<u64> {
             .iter()
             .map(|row| row.start_unix_seconds.saturating_mul(NANOS))
             .min(),
-        Change::Peak(peak) if peak.dimension == GAP_DIMENSION => Some(entry.unix_nanos),
+        Change::Peak(peak)
+            if peak.dimension == GAP_DIMENSION || late_speech::is_dimension(&peak.dimension) =>
+        {
+            Some(entry.unix_nanos)
+        }
         Change::Opened(_)
         | Change::HandedOver(_)
         | Change::Peak(_)

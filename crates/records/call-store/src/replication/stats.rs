@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use tandem_model::Residency;
+use tandem_model::{ProjectId, Residency, SpeechUsage};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 use tokio::time::sleep;
@@ -18,7 +18,7 @@ use super::replicator::Replicator;
 use crate::gaps::{GAP_DIMENSION, Gap};
 use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::Sql;
-use crate::{CallStore, Scope, StoreError, database};
+use crate::{CallStore, Period, Scope, StoreError, database, late_speech};
 
 /// The least time between two copies of this node's statistics.
 const COPY_INTERVAL: Duration = Duration::from_secs(1);
@@ -41,6 +41,18 @@ impl ClusterStats {
     /// Reads the rows of [`RecordPeers::gaps_since`].
     pub fn gaps(&self) -> impl Iterator<Item = Gap> {
         self.rows.iter().filter_map(|row| Gap::from_key(&row.key))
+    }
+
+    /// Adds up the rows of [`RecordPeers::late_speech`].
+    #[must_use]
+    pub fn late_speech(&self) -> SpeechUsage {
+        // A key names its work, so a row that two databases have counts once.
+        let keys: BTreeSet<_> = self.rows.iter().map(|row| row.key.as_str()).collect();
+        let mut total = SpeechUsage::default();
+        for usage in keys.into_iter().filter_map(late_speech::from_key) {
+            total.add(usage);
+        }
+        total
     }
 }
 
@@ -83,6 +95,17 @@ impl RecordPeers {
             since_unix_seconds: round_down(unix_seconds, HOUR),
             // The clock of another node may be in the next hour already.
             until_unix_seconds: round_down(now, HOUR) + 2 * HOUR,
+            ..wire::StatsRequest::default()
+        };
+        self.stats(&request).await
+    }
+
+    /// The rows of a project's speech that ended in this period, and that no record has.
+    pub async fn late_speech(&self, project: ProjectId, period: Period) -> ClusterStats {
+        let request = wire::StatsRequest {
+            dimension: late_speech::dimension_in(project),
+            since_unix_seconds: period.since,
+            until_unix_seconds: period.until,
             ..wire::StatsRequest::default()
         };
         self.stats(&request).await

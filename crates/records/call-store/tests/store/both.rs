@@ -7,10 +7,13 @@ use tandem_call_log::{
     ApplicationRecord, CallDetails, CallKey, CallQuery, CallRecord, CallState, DialAttempt,
     Direction, Impairment, KeyExchange, MediaReport, QualitySample, SentQuality, TransferRecord,
 };
-use tandem_call_store::{CallName, RecordingIndex, RecordingSearch, Scope, Search, Table};
+use tandem_call_store::{
+    CallName, ClusterStats, RecordingIndex, RecordingSearch, Scope, Search, Table,
+};
 use tandem_model::{
     ApplicationStep, Blame, CountryCode, HttpMethod, PartyNumbers, PhoneNumber, PinInput, PinTag,
-    ProjectId, ProjectScope, ReasonCode, Region, Residency, RoomName, StepError, StepKind,
+    ProjectId, ProjectScope, ReasonCode, Region, Residency, RoomName, SpeechUsage, StepError,
+    StepKind,
 };
 use tandem_sip_proto::{Flow, Transport};
 use tandem_sip_trace::{MediaFact, TraceEvent};
@@ -28,6 +31,7 @@ with_both_databases!(
     failed_application_spares_its_trunk,
     moved_and_lost_calls_are_counted_and_found,
     calls_and_stats_of_all_projects,
+    speech_after_a_move_is_billed,
     abandoned_call_gets_an_estimated_end,
     outline_gives_way_to_the_open_call,
     guess_never_replaces_a_true_end,
@@ -77,7 +81,7 @@ fn full_record() -> CallRecord {
             caller_id: Some(Box::default()),
             traceparent: None,
             clock_offset_ms: -45_000,
-            speech: tandem_model::SpeechUsage {
+            speech: SpeechUsage {
                 transcription_ms: 1_500,
                 speech_characters: 20,
             },
@@ -486,6 +490,41 @@ async fn stats_of_a_trunk(node: Node) {
     }
     assert_eq!(node.stats("country", "DE").await.sums().attempts(), 1);
     assert_eq!(node.stats("agent", "clerk").await.peak(), 1);
+}
+
+async fn speech_after_a_move_is_billed(node: Node) {
+    let id = call(1).id;
+    node.calls.resume(call(1));
+    node.calls.hand_over(&id);
+    let work = SpeechUsage {
+        transcription_ms: 1_500,
+        speech_characters: 20,
+    };
+    // The reader makes each amount an entry of its own. The two are equal, and must both count.
+    for _ in 0..2 {
+        node.calls.add_speech_usage(&id, work);
+        node.reader().await;
+    }
+
+    let node = node.restart().await;
+    let minute = tandem_telemetry::now().unix_nanos / 60_000_000_000 * 60;
+    let request = StatsRequest {
+        dimension: "late-speech".to_owned(),
+        since_unix_seconds: minute - 86_400,
+        until_unix_seconds: minute + 86_400,
+        ..StatsRequest::default()
+    };
+    let stats = ClusterStats {
+        rows: node.reader().await.stats(request).await,
+        ..ClusterStats::default()
+    };
+    let billed = stats.late_speech();
+    assert_eq!(
+        (billed.transcription_ms, billed.speech_characters),
+        (3_000, 40)
+    );
+    // The call itself counts at its new node.
+    assert_eq!(node.stats("all", "").await.sums().attempts(), 0);
 }
 
 async fn abandoned_call_gets_an_estimated_end(node: Node) {
