@@ -97,11 +97,14 @@ impl Trust {
 }
 
 /// Connects to a voter for a renewal. The dates of its certificate do not count, so that a wrong clock can be told from
-/// a wrong server.
+/// a wrong server. Any voter may answer at `address`, so this also returns its id, unless it has a certificate file.
 ///
 /// # Errors
 /// [`ConnectError`], also if the server may not vote, or has been removed.
-pub async fn connect_to_voter(trust: &Trust, address: &str) -> Result<Channel, ConnectError> {
+pub async fn connect_to_voter(
+    trust: &Trust,
+    address: &str,
+) -> Result<(Channel, Option<u64>), ConnectError> {
     // A node that still accepts the certificate files of `[cluster.tls]` asks for the server's file. The cluster may
     // have changed to its own authority while this node was away, and this node could not verify a certificate of that
     // one.
@@ -115,7 +118,8 @@ pub async fn connect_to_voter(trust: &Trust, address: &str) -> Result<Channel, C
     if let Some(claims) = peer.claims().filter(|claims| !claims.may_vote) {
         return Err(Refusal::NoVoter(claims.node).into());
     }
-    Ok(channel(stream).await?)
+    let voter = peer.claims().map(|claims| claims.node);
+    Ok((channel(stream).await?, voter))
 }
 
 /// Connects without a certificate to a node of one of these authorities, or of a successor. Also returns what the

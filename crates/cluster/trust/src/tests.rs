@@ -304,6 +304,17 @@ async fn server_must_be_the_expected_one() {
 }
 
 #[tokio::test]
+async fn renewal_names_the_voter_that_answers() {
+    let signer = Signer::new();
+    let client = signer.node(&gateway(2, VERSION));
+    let server = signer.node(&voter(1, VERSION));
+    let address = server.serve().await;
+    let connected = connect_to_voter(&client.trust, &address).await;
+    let (_, voter) = connected.expect("verified");
+    assert_eq!(voter, Some(1));
+}
+
+#[tokio::test]
 async fn copied_authority_certificate_proves_nothing() {
     let real = Signer::new();
     let mut forger = Signer::new();

@@ -263,8 +263,9 @@ impl Renewal {
     }
 
     async fn ask_other(&self, address: &str, next: Option<&PublicKey>) -> Result<Renewed, Failure> {
-        let channel = connect_to_voter(self.trust(), address).await;
-        let channel = channel.map_err(|error| Failure::NoAnswer(format!("{address}: {error}")))?;
+        let (channel, voter) = connect_to_voter(self.trust(), address)
+            .await
+            .map_err(|error| Failure::NoAnswer(format!("{address}: {error}")))?;
         let request = wire::RenewRequest {
             node: self.signer.plane().node_id(),
             next_key: next
@@ -279,22 +280,21 @@ impl Renewal {
             return Ok(Renewed::NeedsNextKey);
         }
         let issued = Issued::from_bytes(&issued).map_err(Failure::no_answer)?;
-        self.note_clock(address, &issued);
+        // Two addresses may lead to one voter, whose clock must count only once.
+        if let Some(voter) = voter {
+            self.note_clock(voter, &issued);
+        }
         Ok(Renewed::Issued(Box::new(issued)))
     }
 
     /// Reads a voter's clock from the certificate that it has just signed. A node whose own clock is far behind has no
     /// other reading, because it rejects the voters' certificates for heartbeats.
-    fn note_clock(&self, address: &str, issued: &Issued) {
-        let plane = self.signer.plane();
-        let voters = plane.voters();
-        let Some((&voter, _)) = voters.iter().find(|(_, known)| known.as_str() == address) else {
-            return;
-        };
+    fn note_clock(&self, voter: u64, issued: &Issued) {
         let since_epoch = issued.certificate().signed_at().duration_since(UNIX_EPOCH);
         let signed_at = Timestamp::default().saturating_add(since_epoch.unwrap_or_default());
         let clock = AnchoredClock::new(signed_at, Instant::now());
-        plane.peers().clock().note_member(voter, clock);
+        let peers = self.signer.plane().peers();
+        peers.clock().note_member(voter, clock);
     }
 
     fn is_better(&self, issued: &Issued) -> bool {
