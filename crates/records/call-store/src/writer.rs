@@ -14,7 +14,6 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 use tokio::sync::oneshot;
 
-use crate::StoreError;
 use crate::database::is_erasure;
 use crate::entries::{Circumstances, Entries};
 use crate::flush_schedule::FlushSchedule;
@@ -22,6 +21,7 @@ use crate::gaps::{GapCause, GapFiles};
 use crate::intake::Intake;
 use crate::outbox::{Outbox, OutboxFile, Positions};
 use crate::progress::{Progress, Storage, report_dropped};
+use crate::{StoreError, late_speech};
 
 /// The niceness of the thread, just below the priority of SIP. Otherwise a saturated node would go on answering calls, and
 /// not write their records.
@@ -176,20 +176,9 @@ impl Writer {
         self.unsaved = entries;
     }
 
-    /// Notes a gap from the start of the earliest answered call among these entries, if there is one.
+    /// Notes a gap from the earliest work to bill among these entries, if there is any.
     fn note_gap(&self, cause: GapCause, entries: &[wire::RecordEntry]) {
-        let earliest = entries
-            .iter()
-            .filter_map(|entry| match &entry.change {
-                Some(Change::Opened(record) | Change::Ended(record))
-                    if record.answered_unix_nanos != 0 =>
-                {
-                    Some(record.started_unix_nanos)
-                }
-                Some(_) | None => None,
-            })
-            .min();
-        if let Some(unix_nanos) = earliest {
+        if let Some(unix_nanos) = entries.iter().filter_map(billed_since).min() {
             self.gaps.note(cause, Timestamp { unix_nanos });
         }
     }
@@ -221,6 +210,19 @@ impl Writer {
             let _ = self.postgres.try_send(());
         }
         written
+    }
+}
+
+/// The start of an answered call, or the time of late speech, in nanoseconds since the Unix epoch.
+fn billed_since(entry: &wire::RecordEntry) -> Option<u64> {
+    match &entry.change {
+        Some(Change::Opened(record) | Change::Ended(record)) if record.answered_unix_nanos != 0 => {
+            Some(record.started_unix_nanos)
+        }
+        Some(Change::Peak(peak)) if late_speech::is_dimension(&peak.dimension) => {
+            Some(entry.unix_nanos)
+        }
+        Some(_) | None => None,
     }
 }
 
@@ -322,9 +324,23 @@ impl OpenFile {
 mod tests {
     use std::fs;
 
+    use tandem_model::{ProjectId, SpeechUsage};
+
     use super::*;
 
     const NUMBER: &str = "4930123456789";
+
+    #[test]
+    fn late_speech_counts_for_a_gap() {
+        let entry = |peak| wire::RecordEntry {
+            change: Some(Change::Peak(peak)),
+            unix_nanos: 7,
+            ..Default::default()
+        };
+        let speech = late_speech::to_peak(ProjectId::from_random(1), SpeechUsage::default());
+        assert_eq!(billed_since(&entry(speech)), Some(7));
+        assert_eq!(billed_since(&entry(wire::StoredPeak::default())), None);
+    }
 
     #[test]
     fn erasure_reaches_the_file_after_a_restart() {
