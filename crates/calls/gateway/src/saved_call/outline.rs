@@ -15,7 +15,7 @@ use tandem_wire::internal as wire;
 use super::clock;
 use crate::record;
 
-/// The outline of a live call. `is_ringing` holds until the caller has confirmed the answer, which must not be billed before.
+/// The outline of a live call. With `is_ringing`, it leaves out an answer that the caller has not confirmed, as the full copy does.
 pub(crate) fn encode(record: &CallRecord, is_ringing: bool) -> Bytes {
     // The part after the @ is often the address of the phone (RFC 3261 §8.1.1.4).
     let local_id = record.sip_call_id.split('@').next().unwrap_or_default();
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn unconfirmed_answer_is_not_billed() {
+    fn unconfirmed_answer_is_left_out() {
         let id = CallId::from_random(1);
         let mut call = record::begun(&id, Direction::Inbound, parties());
         call.times.answered = Some(call.times.started);
