@@ -102,9 +102,7 @@ impl NodeContext {
 
     /// Fails on a leader that no majority has answered recently: it must refuse submissions, not queue them.
     pub(crate) fn check_quorum(&self) -> Result<(), NotApplied> {
-        let acked = self
-            .raft
-            .as_leader()
+        let acked = lead::as_leader(&self.raft)
             .ok()
             .and_then(|leader| leader.last_quorum_acked());
         let timeout = self

@@ -23,7 +23,7 @@ use crate::codec::{MIN_DELTA_EVENT_BYTES, StoredEnvelope};
 use crate::context::NodeContext;
 use crate::history::EnvelopeReader;
 use crate::journal_error::{JournalError, check_envelope_is_kept};
-use crate::lead::{Lead, not_leader};
+use crate::lead::{Lead, as_leader, not_leader};
 use crate::schema::field_type;
 use crate::store::blocking;
 use crate::submit::{Failure, NotApplied, Proposal, Recorded, Unknown};
@@ -296,7 +296,7 @@ impl Decider {
         }
         if !self.in_flight.is_empty() {
             // A leader that still waits for earlier batches has not heard from a majority since.
-            let leader = self.context.raft.as_leader();
+            let leader = as_leader(&self.context.raft);
             return Err(
                 leader.map_or_else(|forward| not_leader(&forward), |_| NotApplied::NoQuorum)
             );

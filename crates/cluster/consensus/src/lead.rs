@@ -4,10 +4,12 @@
 use std::time::Duration;
 
 use openraft::ReadPolicy;
+use openraft::async_runtime::watch::WatchReceiver;
 use openraft::error::{ForwardReason, ForwardToLeader, LinearizableReadError, RaftError};
+use openraft::raft::Leader;
 use tokio::time::timeout;
 
-use crate::state_machine::Raft;
+use crate::state_machine::{Raft, StateMachine};
 use crate::submit::NotApplied;
 use crate::types::{RaftId, TypeConfig, log_id, term_of};
 
@@ -23,8 +25,7 @@ impl Lead {
     /// apply an entry before the leader does. Once the term's first entry is applied, this needs no message to other
     /// nodes.
     pub(crate) async fn establish(raft: &Raft, time_limit: Duration) -> Result<Self, NotApplied> {
-        let term = raft
-            .as_leader()
+        let term = as_leader(raft)
             .map_err(|forward| not_leader(&forward))?
             .term();
         let mut applied = raft.watch_apply_progress();
@@ -49,9 +50,7 @@ impl Lead {
 
     /// Whether this node still leads this term, as far as it knows.
     pub(crate) fn is_current(&self) -> bool {
-        self.raft
-            .as_leader()
-            .is_ok_and(|leader| leader.term() == self.term)
+        as_leader(&self.raft).is_ok_and(|leader| leader.term() == self.term)
     }
 
     /// Asks a majority whether this term still lasts (Raft's ReadIndex, section 8 of the paper). If so, no other node
@@ -73,6 +72,19 @@ impl Lead {
             Err(RaftError::Fatal(_)) => Err(NotApplied::Stopped),
         }
     }
+}
+
+/// This node as the leader. Use this in place of `Raft::as_leader`, which goes by the vote on disk alone: after a
+/// restart, that vote still names the former leader, although it is a follower until it wins another election.
+pub(crate) fn as_leader(
+    raft: &Raft,
+) -> Result<Leader<TypeConfig, StateMachine>, ForwardToLeader<TypeConfig>> {
+    let current = raft.metrics().borrow_watched().current_leader;
+    let stored = raft.as_leader()?;
+    if current != Some(*raft.node_id()) {
+        return Err(ForwardToLeader::empty());
+    }
+    Ok(stored)
 }
 
 pub(crate) fn not_leader(forward: &ForwardToLeader<TypeConfig>) -> NotApplied {

@@ -17,6 +17,7 @@ use tokio::time::timeout;
 use super::Consensus;
 use crate::describe::{NotAdmitted, check_admissible, check_release, describe};
 use crate::generated::raft::DescribeRequest;
+use crate::lead::as_leader;
 use crate::member::Member;
 use crate::peers::PeerError;
 use crate::schema::SchemaLevel;
@@ -380,8 +381,7 @@ impl Consensus {
     }
 
     fn check_is_leader(&self) -> Result<(), MembershipError> {
-        self.raft()
-            .as_leader()
+        as_leader(self.raft())
             .map(|_| ())
             .map_err(|forward| not_leader(&forward))
     }

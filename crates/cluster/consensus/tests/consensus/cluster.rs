@@ -85,6 +85,23 @@ async fn survives_the_leader(cluster: Cluster) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restarted_leader_needs_an_election() {
+    let mut cluster = Cluster::memory().with_voters(3).await;
+    let former = cluster.leader().await;
+    cluster.record(former, 1..=10).await;
+    // The leader stops first, so that its stored vote is still the one that has elected it.
+    cluster.stop(former).await;
+    for id in (1..=3).filter(|id| *id != former) {
+        cluster.stop(id).await;
+    }
+
+    cluster.start(former).await;
+    let lead = cluster.node(former).lead().await;
+    assert_eq!(lead.err(), Some(NotApplied::NotLeader { leader: None }));
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn isolated_leader_refuses_writes() {
     let cluster = Cluster::memory().with_voters(3).await;
     let old = cluster.leader().await;
