@@ -91,6 +91,8 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     let mut config = load_for_restore(file, &overrides, args.init)?;
     check_user(args, &config.storage.dir)?;
     let backup = BackupFile::open(&args.file).map_err(|error| file_error(&args.file, &error))?;
+    // Founding creates a missing key, which is not the one of the backup.
+    let had_vault_key = config.secrets.key_env.is_some() || config.key_file().exists();
     if args.init {
         // The next `serve --init` goes on with this founding, and with the restored log.
         config = prepare(file, &overrides, Entry::Found)?.config;
@@ -129,7 +131,7 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     if !args.output.is_text() {
         return Ok(());
     }
-    for remark in remarks(&config, &summary, left_out) {
+    for remark in remarks(&config, &summary, had_vault_key, left_out) {
         writeln!(out, "{remark}")?;
     }
     writeln!(out, "next: tandem serve {}", node_options(args))?;
@@ -190,11 +192,11 @@ fn reset_trust(config: &Config) -> io::Result<()> {
 }
 
 /// Steps and warnings for the operator before the node starts.
-fn remarks(config: &Config, summary: &Summary, left_out: u64) -> Vec<String> {
+fn remarks(config: &Config, summary: &Summary, had_vault_key: bool, left_out: u64) -> Vec<String> {
     let mut remarks = Vec::new();
     let key = config.key_file();
     let needed = summary.vault_key;
-    if config.secrets.key_env.is_none() && !key.exists() {
+    if !had_vault_key {
         let id = needed.map(|id| format!(" (id {id})")).unwrap_or_default();
         remarks.push(format!(
             "before the first start: copy the vault key of the lost nodes{id} to {}; without it, their passwords, PINs and API keys are lost",

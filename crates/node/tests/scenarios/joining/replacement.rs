@@ -74,11 +74,11 @@ fn restore(hosts: &mut Hosts, lost: &[u8], new: u8) {
         .output()
         .expect("it runs");
     assert!(restored.status.success(), "{restored:?}");
-    fs::copy(
-        hosts.data(1).join("vault.key"),
-        hosts.data(new).join("vault.key"),
-    )
-    .expect("copied");
+    let key = hosts.data(new).join("vault.key");
+    let printed = String::from_utf8_lossy(&restored.stdout);
+    assert!(printed.contains("copy the vault key"), "{printed}");
+    assert!(printed.contains(&key.display().to_string()), "{printed}");
+    fs::copy(hosts.data(1).join("vault.key"), key).expect("copied");
     hosts.serve(new, &["--init"]);
     hosts.wait_until_ready(new);
     hosts.enter_at(new);
