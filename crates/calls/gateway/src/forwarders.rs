@@ -11,6 +11,7 @@ use tandem_rtp_io::{MediaEvent, MediaEvents};
 use tandem_sip_io::CommandSender;
 
 use crate::command::{CallCommand, GatewayCommand};
+use crate::room_join::JoinNumber;
 use crate::slot::Slot;
 
 /// The lowest of the four bits in a cookie that name the thread. They are the top bits of the slot's index, which is
@@ -54,14 +55,15 @@ impl MediaEvents for MediaEventForwarder {
 }
 
 /// Forwards events of one participant to the gateway's mailbox.
-pub(crate) struct RoomEventForwarder {
-    pub(crate) slot: Slot,
-    pub(crate) command_sender: CommandSender<GatewayCommand>,
+struct RoomEventForwarder {
+    slot: Slot,
+    join: JoinNumber,
+    command_sender: CommandSender<GatewayCommand>,
 }
 
 impl ParticipantSink for RoomEventForwarder {
     fn room_event(&self, event: RoomEvent) {
-        CallCommand::Room(event).post(self.slot, &self.command_sender);
+        CallCommand::Room(self.join, event).post(self.slot, &self.command_sender);
     }
 
     fn participant_updated(&self) {
@@ -91,21 +93,25 @@ impl ParticipantSink for RoomEventForwarder {
     }
 
     fn room_moved(&self, checkpoint: Checkpoint) {
-        CallCommand::RoomMoved(Box::new(checkpoint)).post(self.slot, &self.command_sender);
+        CallCommand::RoomMoved(self.join, Box::new(checkpoint))
+            .post(self.slot, &self.command_sender);
     }
 
     fn last_attributes(&self, attributes: &Attributes) {
-        CallCommand::LastAttributes(attributes.clone()).post(self.slot, &self.command_sender);
+        CallCommand::LastAttributes(self.join, attributes.clone())
+            .post(self.slot, &self.command_sender);
     }
 }
 
 /// The receiver of events of a call's participant.
 pub(crate) fn sink(
     slot: Slot,
+    join: JoinNumber,
     command_sender: &CommandSender<GatewayCommand>,
 ) -> Arc<dyn ParticipantSink> {
     Arc::new(RoomEventForwarder {
         slot,
+        join,
         command_sender: command_sender.clone(),
     })
 }

@@ -319,6 +319,10 @@ impl Participant {
             && (profile.kind != ParticipantKind::Sip || status == Some(CallStatus::Active))
     }
 
+    pub(crate) fn is_heard(&self) -> bool {
+        self.is_heard
+    }
+
     /// Whether this is a caller with a wait policy that has no attendant.
     pub(crate) fn is_waiting(&self) -> bool {
         self.needs_attendant && !self.is_heard

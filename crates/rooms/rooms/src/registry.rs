@@ -407,6 +407,17 @@ room.show_to(&handle.participant, &moved)
         })?
     }
 
+    /// Calls `report` with whether the room has something for a participant to hear; `false` if it has left.
+    ///
+    /// The room is locked meanwhile, so an event that `report` sends keeps its order with the room's own. One that is made
+    /// from [`Joined::heard`] could arrive after a newer [`RoomEvent::Heard`](crate::RoomEvent::Heard), and undo it.
+    pub fn report_heard(&self, handle: &ParticipantHandle, mut report: impl FnMut(bool)) {
+        self.change_of(handle, |room| {
+            report(room.state().is_heard(&handle.participant))
+        })
+        .unwrap_or_else(|| report(false));
+    }
+
     /// Whether this node hosts the room.
     #[must_use]
     pub fn has(&self, name: &RoomName) -> bool {

@@ -224,6 +224,18 @@ pub enum RoomEvent {
     Lost,
 }
 
+impl RoomEvent {
+    /// [`Self::Heard`] or [`Self::Unattended`].
+    #[must_use]
+    pub fn of_attendance(is_heard: bool) -> Self {
+        if is_heard {
+            Self::Heard
+        } else {
+            Self::Unattended
+        }
+    }
+}
+
 /// Why a participant could not join a room on another node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NotEntered {

@@ -18,6 +18,7 @@ use super::{
     RoomParticipant, Side, StatusCallbacks, script,
 };
 use crate::login::outbound_login;
+use crate::room_join::RoomJoin;
 use crate::saved_call::{SavedCall, SavedParts};
 use crate::services::Services;
 use crate::slot::Slot;
@@ -37,6 +38,7 @@ impl LiveCall {
             media: call.media,
             dtmf: DtmfFilter::default(),
             participant: RoomParticipant::Absent,
+            join: RoomJoin::default(),
             parts: Parts {
                 session: call.session,
                 ..Parts::default()
@@ -123,6 +125,7 @@ impl LiveCall {
             referral: _,
             // Local to this process.
             slot: _,
+            join: _,
             deadline: _,
             closing: _,
             is_finished: _,

@@ -102,6 +102,7 @@ use crate::edge::Edge;
 use crate::pending_byes::PendingByes;
 use crate::phones::lookups::Lookups;
 use crate::residency::Location;
+use crate::room_join::RoomJoin;
 use crate::services::Services;
 use crate::shared::Shared;
 use crate::sip::headers;
@@ -123,6 +124,7 @@ pub(crate) struct LiveCall {
     /// DTMF from the peer.
     dtmf: DtmfFilter,
     participant: RoomParticipant,
+    join: RoomJoin,
     parts: Parts,
     hold: CallHold,
     end_request: EndRequest,
@@ -527,6 +529,7 @@ impl LiveCall {
             media: &mut self.media,
             session: &mut self.parts.session,
             participant: &mut self.participant,
+            join: self.join,
             failover: &mut self.failover,
         }
     }
@@ -554,6 +557,7 @@ struct SipSession<'a> {
     session: &'a mut SessionRefresh,
     /// Its attributes show the codec, and header fields of the peer.
     participant: &'a mut RoomParticipant,
+    join: RoomJoin,
     /// It moves the dialog and the media between processes.
     failover: &'a mut CallFailover,
 }

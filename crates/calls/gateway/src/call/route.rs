@@ -92,13 +92,21 @@ pub(crate) fn command(slot: Slot, command: CallCommand, cx: &mut CallContext<'_>
 fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContext<'_>) {
     match command {
         CallCommand::Media(event) => media_events::handle(call, event, cx),
-        CallCommand::Room(event) => events::handle(call, event, cx),
+        CallCommand::Room(join, event) if call.join.has_outlived(join, event) => {
+            tracing::debug!(call = %call.id, ?event, "an event of a former room is dropped");
+        }
+        CallCommand::RoomMoved(join, _) | CallCommand::LastAttributes(join, _)
+            if join != call.join.number() =>
+        {
+            tracing::debug!(call = %call.id, "the end of a former room's participant is dropped");
+        }
+        CallCommand::Room(_, event) => events::handle(call, event, cx),
         // A planned move is followed at once, because the room's other callers wait for this one. After any other
         // move, `fence` first makes sure that no other node has taken the call over.
-        CallCommand::RoomMoved(checkpoint) if checkpoint.is_planned() => {
+        CallCommand::RoomMoved(_, checkpoint) if checkpoint.is_planned() => {
             events::follow_room(&mut call.sip(), *checkpoint, cx.node());
         }
-        CallCommand::RoomMoved(checkpoint) => fence::room_moved(&mut call.sip(), checkpoint, cx),
+        CallCommand::RoomMoved(_, checkpoint) => fence::room_moved(&mut call.sip(), checkpoint, cx),
         CallCommand::RoomBound(residency) => {
             if events::room_bound(&mut call.sip(), &residency, cx) {
                 call.save_soon(cx.failover, cx.services, cx.now);
@@ -111,7 +119,7 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
         CallCommand::InfoOutcome { .. } => {}
         CallCommand::ParticipantUpdated => events::participant_updated(call, cx),
         // They are kept for the header fields of the BYE.
-        CallCommand::LastAttributes(attributes) => {
+        CallCommand::LastAttributes(_, attributes) => {
             call.participant = RoomParticipant::Removed(attributes);
         }
         CallCommand::Routed(response) => {

@@ -31,6 +31,7 @@ use self::orders::{
     TransferOrder,
 };
 use crate::callbacks::CallbackError;
+use crate::room_join::JoinNumber;
 use crate::routing::reply::Reply;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
@@ -91,9 +92,9 @@ pub enum CallCommand {
     /// An event of the call's media leg.
     Media(MediaEvent),
     /// An event of the call's participant.
-    Room(RoomEvent),
+    Room(JoinNumber, RoomEvent),
     /// The room of the participant has moved from this node to another.
-    RoomMoved(Box<tandem_rooms::Checkpoint>),
+    RoomMoved(JoinNumber, Box<tandem_rooms::Checkpoint>),
     /// The room of the participant must stay in these regions.
     RoomBound(Residency),
     /// The agent with this name publishes audio in the room of the participant.
@@ -107,7 +108,7 @@ pub enum CallCommand {
     /// An API client has changed the participant.
     ParticipantUpdated,
     /// The last attributes of the participant, which is being removed from a room of this node.
-    LastAttributes(Attributes),
+    LastAttributes(JoinNumber, Attributes),
     /// The routing callback of the call has responded, or has failed.
     Routed(Box<RouteResponse>),
     /// An event for the script of the call.

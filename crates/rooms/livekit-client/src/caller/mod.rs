@@ -309,11 +309,7 @@ impl Caller {
     /// flows.
     pub(crate) fn set_heard(&mut self, is_heard: bool) {
         if std::mem::replace(&mut self.is_heard, is_heard) != is_heard && self.joining.is_none() {
-            self.report(if is_heard {
-                RoomEvent::Heard
-            } else {
-                RoomEvent::Unattended
-            });
+            self.report(RoomEvent::of_attendance(is_heard));
         }
     }
 

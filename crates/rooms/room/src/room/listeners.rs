@@ -14,6 +14,13 @@ use crate::track::Track;
 use crate::{Notification, PlaybackRate};
 
 impl Room {
+    /// Whether the room has something for this participant to hear; `false` if it has left.
+    #[must_use]
+    pub fn is_heard(&self, participant: &ParticipantSid) -> bool {
+        self.position(participant)
+            .is_some_and(|index| self.participants[index].is_heard())
+    }
+
     /// Notifies participants that had nothing to hear so far, if the changed one is audible.
     pub(super) fn notify_heard(&mut self, changed: usize) {
         if !self.participants[changed].is_audible() {

@@ -96,8 +96,7 @@ pub(super) struct JoinTask {
 
 /// A successful join.
 enum JoinedRoom {
-    /// The flag says whether the room already has something to hear.
-    Here(ParticipantHandle, bool),
+    Here(ParticipantHandle),
     There(Box<RoomStream>),
 }
 
@@ -253,9 +252,9 @@ impl JoinTask {
                 None => self.find_room().instrument(span).await?,
             };
             let stream = match joined {
-                JoinedRoom::Here(handle, heard) => {
+                JoinedRoom::Here(handle) => {
                     *current = None;
-                    self.stay_here(handle, heard);
+                    self.stay_here(&handle);
                     return Ok(());
                 }
                 JoinedRoom::There(stream) => current.insert(*stream),
@@ -375,16 +374,12 @@ impl JoinTask {
             sink.room_event(RoomEvent::Fault(ReasonCode::RoomMoved));
         }
         // A caller with a wait policy waits until its agent is back.
-        sink.room_event(if heard {
-            RoomEvent::Heard
-        } else {
-            RoomEvent::Unattended
-        });
+        sink.room_event(RoomEvent::of_attendance(heard));
     }
 
-    fn stay_here(&mut self, handle: ParticipantHandle, heard: bool) {
+    fn stay_here(&mut self, handle: &ParticipantHandle) {
         if let Some(checkpoint) = &self.checkpoint {
-            self.rooms.restore(&handle, checkpoint);
+            self.rooms.restore(handle, checkpoint);
         }
         self.link
             .participant
@@ -392,13 +387,14 @@ impl JoinTask {
         let mut here = locked(&self.here);
         let participant = here.insert(LocalParticipant {
             rooms: self.rooms.clone(),
-            handle,
+            handle: handle.clone(),
         });
         while let Ok(change) = self.link.changes.try_recv() {
             participant.apply(change);
         }
         drop(here);
-        self.report_entry(heard);
+        let rooms = self.rooms.clone();
+        rooms.report_heard(handle, |heard| self.report_entry(heard));
     }
 
     /// Relays audio, changes and events until the stream breaks or the room moves. The error is the caller's last event.
@@ -717,7 +713,7 @@ impl JoinTask {
             .rooms
             .join(self.join.clone())
             .map_err(|error| RoomEvent::NotEntered(error.into()))?;
-        Ok(JoinedRoom::Here(joined.handle, joined.heard))
+        Ok(JoinedRoom::Here(joined.handle))
     }
 
     async fn ask(&self, node: &RoomNode) -> Result<JoinReply, Status> {

@@ -95,6 +95,25 @@ fn second_caller_notifies_the_first() {
 }
 
 #[test]
+fn report_has_what_is_heard_now() {
+    let (rooms, notes) = registry();
+    let report = |handle| {
+        rooms.report_heard(handle, |heard| {
+            notes.room_event(RoomEvent::of_attendance(heard))
+        });
+        notes.taken().pop().expect("a report")
+    };
+    let first = rooms.join(caller("r", "a", 1, &notes)).expect("joined");
+    assert_eq!(report(&first.handle), "Unattended");
+    let second = rooms.join(caller("r", "b", 2, &notes)).expect("joined");
+    assert_eq!(report(&first.handle), "Heard", "newer than its join");
+    rooms.leave(&first.handle);
+    assert_eq!(report(&first.handle), "Unattended");
+    rooms.leave(&second.handle);
+    assert_eq!(report(&second.handle), "Unattended", "the room has ended");
+}
+
+#[test]
 fn room_ends_with_the_last_caller() {
     let (rooms, notes) = registry();
     let one = rooms.join(caller("r", "a", 1, &notes)).expect("joined");

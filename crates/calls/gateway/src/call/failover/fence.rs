@@ -135,7 +135,9 @@ pub(in crate::call) fn room_moved(
     call.failover
         .suspend(call.id, call.slot, cx.failover, cx.services);
     if call.failover.is_suspended() {
-        call.failover.suspension.hold_room_move(checkpoint);
+        call.failover
+            .suspension
+            .hold_room_move(call.join.number(), checkpoint);
     } else {
         events::follow_room(call, *checkpoint, cx.node());
     }
@@ -198,7 +200,7 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     {
         dialog.skip(MAX_SKIPPED_REQUESTS);
     }
-    if let Some(checkpoint) = suspension.take_room_move() {
+    if let Some(checkpoint) = suspension.take_room_move(call.join.number()) {
         events::follow_room(&mut call.sip(), *checkpoint, cx.node());
     }
     seat::settle(call, ownership, cx);

@@ -9,6 +9,7 @@ use std::time::Instant;
 use tandem_failover_io::{EndGuard, Ownership};
 use tandem_rooms::Checkpoint;
 
+use crate::room_join::JoinNumber;
 use crate::slot::Slot;
 
 /// The time for which a SIP thread knows that its calls are still its own.
@@ -45,7 +46,7 @@ impl Lease {
 #[derive(Default)]
 pub(super) struct Suspension {
     is_active: bool,
-    room_move: Option<Box<Checkpoint>>,
+    room_move: Option<(JoinNumber, Box<Checkpoint>)>,
 }
 
 impl Suspension {
@@ -58,12 +59,14 @@ impl Suspension {
         lease.waiting.push(slot);
     }
 
-    pub(super) fn hold_room_move(&mut self, checkpoint: Box<Checkpoint>) {
-        self.room_move = Some(checkpoint);
+    pub(super) fn hold_room_move(&mut self, join: JoinNumber, checkpoint: Box<Checkpoint>) {
+        self.room_move = Some((join, checkpoint));
     }
 
-    pub(super) fn take_room_move(&mut self) -> Option<Box<Checkpoint>> {
-        self.room_move.take()
+    /// `None` if the call has left that room since.
+    pub(super) fn take_room_move(&mut self, join: JoinNumber) -> Option<Box<Checkpoint>> {
+        let (moved, checkpoint) = self.room_move.take()?;
+        (moved == join).then_some(checkpoint)
     }
 
     /// Returns whether a call of this ownership may go on. Otherwise it waits for a further lease.

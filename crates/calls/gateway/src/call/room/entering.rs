@@ -19,7 +19,6 @@ use crate::services::Services;
 impl LiveCall {
     /// Enters the room. If the room may be on another node, the result arrives later as `CallCommand::Room`.
     pub(crate) fn enter(&mut self, cx: &mut CallContext<'_>) -> Option<Input> {
-        let sink = sink(self.slot, cx.command_sender);
         self.open_leg(cx);
         let keeps_room = redispatch::keep_or_leave_room(self, cx.node());
         if let Some(policy) = self.profile().wait_policy() {
@@ -52,6 +51,7 @@ impl LiveCall {
         } else {
             entry::room_config(self.profile(), &entry.attributes)
         };
+        self.join.advance();
         let join = Join {
             room: entry.room,
             identity: entry.identity,
@@ -66,7 +66,7 @@ impl LiveCall {
             restrictions: self.failover.take_restrictions(),
             residency: self.info.residency.clone(),
             replaces: entry::replaces(self.profile()),
-            sink,
+            sink: sink(self.slot, self.join.number(), cx.command_sender),
             at: tandem_telemetry::now(),
         };
         // Kept so that `handle_refusal` can try again under another identity.
@@ -144,6 +144,7 @@ impl LiveCall {
             Entering::Now(Err(error)) => self.handle_refusal(error.into(), cluster, services),
             Entering::Later(handle) => {
                 self.participant = RoomParticipant::Remote(handle);
+                self.join.await_entry();
                 None
             }
         }
@@ -176,6 +177,7 @@ impl LiveCall {
 
     /// Notes that the room has admitted the call. The node of a remote room does not tell the room's id.
     pub(super) fn entered(&mut self, room: Option<&RoomSid>) {
+        self.join.note_entry();
         self.side.take_pending_join();
         // The agent of a former room owes no reply.
         self.parts.agent.excuse();

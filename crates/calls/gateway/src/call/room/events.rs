@@ -1,5 +1,7 @@
 //! Passes the events of a room to the call of a participant.
 
+use std::time::Instant;
+
 use tandem_call::Input;
 use tandem_model::{OtherParty, ReasonCode, Residency};
 use tandem_rooms::{Checkpoint, RemovalReason, RoomEvent, RpcRequest};
@@ -54,6 +56,14 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
     };
     call.feed(input, cx);
+}
+
+/// Stops listening to the room that a call has left, and forgets the state of its other party. The next room only reports
+/// a state that differs from [`OtherParty::Normal`].
+pub(super) fn forget_room(call: &mut LiveCall, now: Instant) {
+    call.join.advance();
+    call.parts.hold_music.set_held(false, now);
+    call.hold.set_early_media(false);
 }
 
 /// Follows the call that this one is connected to in the room: it may hold this call, or have early media.
@@ -155,7 +165,7 @@ pub(in crate::call) fn follow_room(
     checkpoint: Checkpoint,
     node: LocalNode<'_>,
 ) {
-    let sink = sink(call.slot, node.command_sender);
+    let sink = sink(call.slot, call.join.number(), node.command_sender);
     if let Some(leg) = call.media.leg() {
         let audio = relayed_audio(call.profile(), call.media);
         // Resets the other party's state, because the room's new node only reports one that differs from `Normal`.

@@ -3,15 +3,13 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_model::{CallId, ConferenceRole, RoomName, attribute};
+use tandem_model::{ConferenceRole, RoomName, attribute};
 use tandem_outbound::{MoveError, MoveRequest};
-use tandem_rooms::{
-    Cluster, Entering, Join, JoinError, ParticipantKind, RelayedAudio, Replaces, RoomEvent,
-};
+use tandem_rooms::{Entering, Join, JoinError, ParticipantKind, RelayedAudio, Replaces};
 
 use super::announcement::Announcement;
 use super::entry::first_entry;
-use super::{RoomParticipant, relayed_audio};
+use super::{RoomParticipant, events, relayed_audio};
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
 use crate::call::part::Part;
@@ -146,11 +144,11 @@ fn change_room(
         restrictions: tandem_rooms::Restrictions::default(),
         residency: call.info.residency.clone(),
         replaces: Replaces::Anybody,
-        sink: sink(call.slot, cx.command_sender),
+        sink: sink(call.slot, call.join.number().next(), cx.command_sender),
         at: tandem_telemetry::now(),
     };
     let audio = relayed_audio(call.profile(), &call.media);
-    let participant = enter(&call.id, join, audio, cx.cluster)?;
+    let participant = enter(call, join, audio, cx)?;
     let mut former = std::mem::replace(&mut call.participant, participant);
     former.part(&call.info, cx.services);
     call.participant.succeed(former, cx.services);
@@ -161,9 +159,8 @@ fn change_room(
     });
     call.failover.note_move();
     let now = Instant::now();
+    events::forget_room(call, now);
     call.parts.announcement = announcement;
-    // The new room reports a hold by itself.
-    call.parts.hold_music.set_held(false, now);
     if call.is_answered() {
         call.parts.announcement.handle_active(now);
     }
@@ -172,25 +169,22 @@ fn change_room(
 }
 
 fn enter(
-    call: &CallId,
+    call: &mut LiveCall,
     join: Join,
     audio: RelayedAudio,
-    cluster: &Cluster,
+    cx: &CallContext<'_>,
 ) -> Result<RoomParticipant, MoveError> {
     let sink = Arc::clone(&join.sink);
-    let participant = match cluster.enter(join, audio) {
+    let participant = match cx.cluster.enter(join, audio) {
         Entering::Now(Ok(joined)) => {
             tracing::debug!(
-                %call,
+                call = %call.id,
                 room = %joined.room_sid,
                 participant = %joined.handle.participant,
                 "a call has entered another room"
             );
-            // This ends the wait of a caller, or begins it again.
-            sink.room_event(if joined.heard {
-                RoomEvent::Heard
-            } else {
-                RoomEvent::Unattended
+            cx.services.rooms.report_heard(&joined.handle, |heard| {
+                sink.room_event(call.join.event_after_move(heard));
             });
             RoomParticipant::Local(joined.handle)
         }
@@ -200,7 +194,8 @@ fn enter(
             return Err(MoveError::Full);
         }
         Entering::Later(handle) => {
-            tracing::debug!(%call, "a call moves to a room of another node");
+            tracing::debug!(call = %call.id, "a call moves to a room of another node");
+            call.join.await_entry();
             RoomParticipant::Remote(handle)
         }
     };

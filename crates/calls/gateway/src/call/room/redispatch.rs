@@ -4,11 +4,13 @@
 //! belongs to a room, so it then stays one file, and stays paused. Every other call leaves its room, and enters the next
 //! like a new call.
 
+use std::time::Instant;
+
 use tandem_dispatch::{account_attributes, can_share_room};
 use tandem_model::attribute;
 use tandem_rooms::Redispatch;
 
-use super::{RoomParticipant, entry};
+use super::{RoomParticipant, entry, events};
 use crate::call::LiveCall;
 use crate::call::node::LocalNode;
 use crate::services::Services;
@@ -128,6 +130,7 @@ pub(in crate::call) fn leave_room(call: &mut LiveCall, services: &Services) {
             .set_attributes(&[(attribute::BRIDGE_ID, "")], services);
     }
     RoomParticipant::Absent.succeed(std::mem::take(&mut call.participant), services);
+    events::forget_room(call, Instant::now());
     call.failover.forget_move();
     forget_rule(call);
 }

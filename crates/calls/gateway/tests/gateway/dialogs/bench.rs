@@ -1,8 +1,8 @@
 use std::cell::RefCell;
 use std::collections::HashSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -34,9 +34,13 @@ use crate::services;
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const ANY: SocketAddr = SocketAddr::new(HOST, 0);
 
+/// The events for calls that are kept from the gateway; `None` while it gets them.
+type Withheld = Arc<Mutex<Option<Vec<GatewayCommand>>>>;
+
 /// A gateway whose clock is this many milliseconds ahead.
 struct GatewayWithClock {
     gateway: Gateway,
+    withheld: Withheld,
     clock_offset: Arc<AtomicU64>,
 }
 
@@ -55,6 +59,11 @@ impl TransactionUser for GatewayWithClock {
     }
 
     fn handle_command(&mut self, command: GatewayCommand, endpoint: &mut Endpoint, now: Instant) {
+        if let GatewayCommand::Call(..) = command
+            && let Some(withheld) = &mut *self.withheld.lock().expect("no test has failed")
+        {
+            return withheld.push(command);
+        }
         let now = now + self.clock_offset();
         self.gateway.handle_command(command, endpoint, now);
     }
@@ -83,6 +92,7 @@ pub(crate) struct Bench {
     pub(crate) nodes: Arc<Nodes>,
     pub(crate) originator: Originator,
     clock_offset: Arc<AtomicU64>,
+    withheld: Withheld,
     /// Dropped last, because the log waits until its handles are gone.
     owners: Owners,
 }
@@ -175,6 +185,7 @@ impl Bench {
         };
         let clock_offset = Arc::new(AtomicU64::new(0));
         let clock = Arc::clone(&clock_offset);
+        let withheld = Withheld::default();
         let config_of_sip = tandem_sip_io::Config::new(vec![listener]);
         let sip = tandem_sip_io::start(config_of_sip, |command_sender, _| GatewayWithClock {
             gateway: Gateway::for_threads(
@@ -182,6 +193,7 @@ impl Bench {
                 services.clone(),
                 Cluster::alone(services.rooms.clone()),
             )(command_sender),
+            withheld: Arc::clone(&withheld),
             clock_offset: clock,
         });
         let sip = sip.expect("a port");
@@ -200,6 +212,7 @@ impl Bench {
             nodes: services.nodes,
             originator,
             clock_offset,
+            withheld,
             owners: Owners {
                 sip: Some(sip),
                 resolver: Some(resolver_owner),
@@ -226,6 +239,21 @@ impl Bench {
         let phone = ScriptedDialog::new(self);
         phone.send(&phone.request("OPTIONS", 1, "", ""));
         phone.expect("an answer", |message| message.status() == 200);
+    }
+
+    /// Waits until the gateway has handled all earlier commands. No BYE may be on its way.
+    pub(crate) fn wait_until_handled(&self) {
+        wait_until_handled(&self.commands);
+    }
+
+    /// Returns the events that calls get during `work`, and keeps them from the gateway.
+    pub(crate) fn withhold_events(&self, work: impl FnOnce()) -> Vec<GatewayCommand> {
+        let withheld = || self.withheld.lock().expect("the gateway runs");
+        self.wait_until_handled();
+        *withheld() = Some(Vec::new());
+        work();
+        self.wait_until_handled();
+        withheld().take().unwrap_or_default()
     }
 
     /// Waits for a future of the originator.
@@ -318,12 +346,17 @@ impl Bench {
 
 /// Waits until the gateway has handled a command, which a SIP message could overtake. No BYE may be on its way.
 pub(crate) fn post_and_wait(commands: &CommandSender<GatewayCommand>, command: GatewayCommand) {
+    commands
+        .post(command)
+        .expect("the gateway accepts commands");
+    wait_until_handled(commands);
+}
+
+fn wait_until_handled(commands: &CommandSender<GatewayCommand>) {
     let (handled, wait) = tokio::sync::oneshot::channel();
-    for command in [command, GatewayCommand::AwaitByes(handled)] {
-        commands
-            .post(command)
-            .expect("the gateway accepts commands");
-    }
+    commands
+        .post(GatewayCommand::AwaitByes(handled))
+        .expect("the gateway accepts commands");
     wait.blocking_recv().expect("the gateway runs");
 }
 

@@ -1,7 +1,6 @@
 //! The details of records: parties, regions, agents, attempts, transfers, attributes and quality.
 
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_audio::Signal;
@@ -17,13 +16,12 @@ use tandem_outbound::{
     Dial, Inheritance, Originate as _, OutboundLimits, OutboundParticipant, OutboundRequest,
     OwnAddresses, TransferRequest,
 };
-use tandem_rooms::{Join, ParticipantKind, ParticipantSink, Replaces, RoomEvent};
-use tandem_rtp_io::{LegConfig, LegId, Toward};
-use tandem_rtp_proto::sdp::AudioStream;
-use tandem_rtp_proto::{Codec, ReceptionReport, RtpPacket, Signalling, report};
+use tandem_rtp_io::Toward;
+use tandem_rtp_proto::{ReceptionReport, RtpPacket, report};
 use tandem_test_kit::until;
 use tandem_usage::CallOwner;
 
+use crate::dialogs::agent::join_agent;
 use crate::dialogs::bench::{Bench, SDP, ScriptedDialog, rule};
 use crate::dialogs::media::confirm;
 
@@ -77,45 +75,6 @@ fn live(bench: &Bench, condition: impl Fn(&CallRecord) -> bool) -> CallRecord {
 
 fn active(bench: &Bench) -> CallRecord {
     live(bench, |record| record.state == CallState::Active)
-}
-
-struct Deaf;
-
-impl ParticipantSink for Deaf {
-    fn room_event(&self, _: RoomEvent) {}
-}
-
-/// Lets a silent agent with this name join the room, and returns its leg.
-fn join_agent(bench: &Bench, name: &str, residency: Residency) -> LegId {
-    let port = bench.media.reserve(HOST.into(), HOST.into());
-    let config = LegConfig {
-        stream: Some(AudioStream::plain(Codec::Pcmu, (HOST, 9).into())),
-        signalling: Signalling::admitted(HOST.into()),
-        media_timeout: None,
-        detects_dtmf: Some(false),
-        drops_audio_during_dtmf: false,
-        cookie: 0,
-    };
-    let leg = bench.media.open(port.expect("a port"), config);
-    let joined = bench.rooms.join(Join {
-        room: meeting(),
-        identity: "agent".into(),
-        name: "".into(),
-        metadata: "".into(),
-        attributes: [("lk.agent_name".into(), name.into())].into(),
-        kind: ParticipantKind::Agent,
-        leg: Some(leg),
-        client: None,
-        room_config: None,
-        former_room: None,
-        restrictions: tandem_rooms::Restrictions::default(),
-        replaces: Replaces::Nobody,
-        residency,
-        sink: Arc::new(Deaf),
-        at: tandem_telemetry::now(),
-    });
-    joined.expect("the room has space");
-    leg
 }
 
 #[test]
@@ -197,7 +156,7 @@ fn room_narrows_the_regions() {
     let bench = in_eu(Bench::with_rule(bound_rule(&["eu", "uk"])));
     let mut phone = ScriptedDialog::new(&bench);
     phone.call("");
-    join_agent(&bench, "desk", within(&["eu"]));
+    join_agent(&bench, meeting(), "desk", within(&["eu"]));
     live(&bench, |record| record.details.residency == within(&["eu"]));
     phone.ask("BYE", 2, "", "");
     assert_eq!(bench.ended().details.residency, within(&["eu"]));
@@ -252,7 +211,7 @@ fn first_word_is_the_first_speech_of_the_agent() {
     phone.send(&phone.request("INVITE", 1, "", &audio.sdp()));
     let ringing = live(&bench, |record| record.times.ringing.is_some());
     assert!(ringing.times.ringing >= Some(ringing.times.started));
-    let agent = join_agent(&bench, "desk", Residency::ANYWHERE);
+    let (agent, _) = join_agent(&bench, meeting(), "desk", Residency::ANYWHERE);
     confirm(&mut phone, &audio.sdp());
     assert_eq!(active(&bench).details.agent.as_deref(), Some("desk"));
     let answered_before = Instant::now();
@@ -405,7 +364,7 @@ fn outbound_call_has_its_request_and_its_attempts() {
     let bench = in_eu(Bench::new());
     let first = ScriptedDialog::new(&bench);
     let second = ScriptedDialog::new(&bench);
-    join_agent(&bench, "desk", Residency::ANYWHERE);
+    join_agent(&bench, meeting(), "desk", Residency::ANYWHERE);
     place(&bench, &first, "+33142685300");
     let contact = format!("Contact: <sip:+33142685300@{}>\r\n", second.address());
     first.answer_as(&first.expect_request("INVITE"), (302, "t1"), &contact, "");

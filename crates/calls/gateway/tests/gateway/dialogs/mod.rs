@@ -1,5 +1,6 @@
 //! Requests and timeouts inside dialogs: SIP over UDP, with a gateway clock that the tests advance.
 
+mod agent;
 mod bench;
 mod byes;
 mod carriers;
@@ -8,6 +9,7 @@ mod hostile;
 mod info;
 mod liveness;
 mod media;
+mod moves;
 mod next_hop;
 mod privacy;
 mod refer;
