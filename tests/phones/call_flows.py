@@ -78,6 +78,8 @@ class World(Cluster):
     @contextlib.contextmanager
     def killed_gateway(self, caller):
         """Kills node 3 once the state of its call is at a standby, and waits until the caller has moved."""
+        # A call is not continued before its gateway has read the ACK.
+        until("the call is active", lambda: caller.attributes()["sip.callStatus"] == "active")
         # This request is answered only when the call's copy has its change, and so everything before it.
         caller.set_attributes(saved="yes")
         self[3].kill()
