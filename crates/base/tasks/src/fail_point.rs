@@ -1,4 +1,4 @@
-//! Injects panics for tests. Only builds with debug assertions can do that, so a release build has none of this code.
+//! Injects panics and other faults for tests. Only builds with debug assertions can do that, so a release build has none of this code.
 
 use std::fmt::Display;
 #[cfg(debug_assertions)]
@@ -29,3 +29,19 @@ pub fn fail_point(point: &str, key: impl Display) {
 #[cfg(not(debug_assertions))]
 #[inline(always)]
 pub fn fail_point(_point: &str, _key: impl Display) {}
+
+/// Whether the folder of [`fail_point`] has a file with the name `POINT.KEY`. Removes the file, so that the caller
+/// injects its fault once.
+#[cfg(debug_assertions)]
+pub fn take_fail_point(point: &str, key: impl Display) -> bool {
+    FOLDER
+        .get()
+        .is_some_and(|folder| std::fs::remove_file(folder.join(format!("{point}.{key}"))).is_ok())
+}
+
+/// Always false in a build without debug assertions.
+#[cfg(not(debug_assertions))]
+#[inline(always)]
+pub fn take_fail_point(_point: &str, _key: impl Display) -> bool {
+    false
+}

@@ -21,7 +21,7 @@ pub use coarse::{coarse_deadline, coarse_interval, coarse_sleep};
 pub use containment::{contain_panic, escalate_panic};
 #[cfg(debug_assertions)]
 pub use fail_point::enable_fail_points;
-pub use fail_point::fail_point;
+pub use fail_point::{fail_point, take_fail_point};
 pub use group::{Spawner, TaskGroup};
 pub use local::LocalTasks;
 pub use panics::{
