@@ -48,7 +48,9 @@ pub use authentication::{auth_failed, locked_out};
 pub use certificates::{certificate, public_certificate};
 pub use cluster::{ClusterGauges, cluster};
 pub use disk::disk_free;
-pub use failover::{failover_call, failover_copies, failover_protected};
+pub use failover::{
+    failover_call, failover_copies, failover_protected, failover_unprotected_calls,
+};
 pub use health::health;
 pub use limits::{api_limited, call_limited, connection_limited, emergency_call, new_destination};
 pub use pacing::{pacing_turn, pacing_waiting};

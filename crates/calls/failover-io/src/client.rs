@@ -1,14 +1,16 @@
 //! Sends the requests of the failover protocol to other nodes.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
 use tandem_control_plane::{ControlPlane, Vault};
-use tandem_failover::{Report, Request, Survey};
+use tandem_failover::{Report, Request};
 use tandem_peers::PeerChannel;
+use tandem_wire::internal::SurveyRequest;
 use tandem_wire::internal::standby_client::StandbyClient;
 use tonic::{Response, Status};
 
+use crate::to_wire::StandbyRequest;
 use crate::{from_wire, to_wire};
 
 /// The first request after a pause may find its connection closed. Only a survey, the question what a node knows of
@@ -35,32 +37,22 @@ async fn exchange(
     request: Request,
     vault: &Vault,
 ) -> Result<Response<Report>, Status> {
-    let response = match request {
-        Request::Survey(survey) => return fetch_report(client, &survey).await,
-        Request::Store {
-            term,
-            refresh_interval,
-            batch,
-        } => {
-            client
-                .store(to_wire::store(term, refresh_interval, batch, vault))
-                .await?
-        }
-        Request::Release { primary, term } => {
-            client.release(to_wire::source(primary, term)).await?
-        }
-        Request::Tell { notices, .. } => client.tell(to_wire::notices(notices)).await?,
+    let response = match to_wire::request(request, vault, Instant::now()) {
+        StandbyRequest::Survey(survey) => return fetch_report(client, survey).await,
+        StandbyRequest::Store(request) => client.store(request).await?,
+        StandbyRequest::Release(request) => client.release(request).await?,
+        StandbyRequest::Tell(request) => client.tell(request).await?,
     };
-    Ok(response.map(|_| Report::default()))
+    Ok(response.map(from_wire::reply))
 }
 
 async fn fetch_report(
     mut client: StandbyClient<PeerChannel>,
-    survey: &Survey,
+    survey: SurveyRequest,
 ) -> Result<Response<Report>, Status> {
     let mut attempts = 1;
     loop {
-        match client.survey(to_wire::survey(survey)).await {
+        match client.survey(survey.clone()).await {
             Ok(response) => return Ok(response.map(from_wire::report)),
             Err(status) if attempts == SURVEY_ATTEMPTS => return Err(status),
             Err(_) => attempts += 1,

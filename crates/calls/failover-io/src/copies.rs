@@ -12,7 +12,8 @@ use std::thread::Thread;
 use std::time::{Duration, Instant};
 
 use tandem_failover::{
-    Barrier, CallCopy, Config, End, NodeId, Orphan, Ownership, Process, Protocol, Saved,
+    Barrier, CallCopy, CallProtection, Config, End, NodeId, Orphan, Ownership, Process, Protocol,
+    Saved,
 };
 use tandem_model::CallId;
 use tandem_tasks::lock;
@@ -207,6 +208,12 @@ impl CallCopies {
     #[must_use]
     pub fn is_copied(&self, id: &CallId) -> bool {
         self.protocol().is_copied(id)
+    }
+
+    /// See [`Protocol::protection_of`].
+    #[must_use]
+    pub fn protection_of(&self, id: &CallId) -> CallProtection {
+        self.protocol().protection_of(id, Instant::now())
     }
 
     /// Whether failover reports the end of a call of this node's last process, here or at another node.

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use tandem_consensus::NodeId;
 use tandem_failover::{
-    Decision, LostCall, Orphan, Outgoing, Output, Report, Request, Survey, Topic,
+    Decision, LostCall, Orphan, Outgoing, Output, Protection, Report, Request, Survey, Topic,
 };
 use tandem_membership::nodes::CloseWatch;
 use tandem_tasks::{CancellationToken, coarse_deadline};
@@ -19,7 +19,7 @@ use tokio::time::{sleep, sleep_until};
 
 use crate::members::members;
 use crate::writer::BATCH_PAUSE;
-use crate::{Replication, Resume, client};
+use crate::{Replication, Resume, client, protection};
 
 /// How often the members are read without a change of their liveness. They may have joined, left or begun to drain.
 const MEMBERS_INTERVAL: Duration = Duration::from_millis(250);
@@ -46,6 +46,8 @@ pub(crate) struct Driver {
     close_watches: BTreeMap<NodeId, CloseWatch>,
     reads_members_at: Instant,
     greets_at: Instant,
+    /// As last reported.
+    protection: Option<Protection>,
 }
 
 struct Reply {
@@ -65,6 +67,7 @@ impl Driver {
             close_watches: BTreeMap::new(),
             reads_members_at: Instant::now(),
             greets_at: Instant::now(),
+            protection: None,
         }
     }
 
@@ -104,7 +107,8 @@ impl Driver {
         }
         while self.resuming.try_join_next().is_some() {}
         let now = Instant::now();
-        if now >= self.reads_members_at {
+        let is_periodic = now >= self.reads_members_at;
+        if is_periodic {
             self.reads_members_at = coarse_deadline(MEMBERS_INTERVAL).into_std();
             let members = members(self.replication.nodes());
             self.replication.copies().protocol().set_members(members);
@@ -133,8 +137,10 @@ impl Driver {
             self.greet_witnesses();
         }
         if self.replication.plane().cluster().is_some() {
-            instruments::failover_protected("standby", protection.has_standby);
-            instruments::failover_protected("other-region", protection.has_far_standby);
+            // A lasting problem must be raised again, and a busy gateway takes 200 steps a second.
+            if self.protection.replace(protection) != Some(protection) || is_periodic {
+                protection::report(protection);
+            }
             instruments::failover_copies("standby", held_calls);
         }
         due_at.unwrap_or(self.reads_members_at)
@@ -260,6 +266,20 @@ fn log(decision: &Decision) {
         }
         Decision::StandbyFailed(node) => {
             tracing::warn!(node, "a standby did not store the copies of calls");
+        }
+        Decision::CopiesResent { node, calls } => {
+            tracing::info!(
+                node,
+                calls,
+                "a standby lacks copies of calls, and gets them again"
+            );
+        }
+        Decision::CopyDropped {
+            call,
+            primary,
+            reason,
+        } => {
+            tracing::debug!(%call, primary = primary.node, ?reason, "the copy of a call is deleted");
         }
         Decision::Suspected(node) => {
             tracing::debug!(node, "a gateway is overdue: asking witnesses")

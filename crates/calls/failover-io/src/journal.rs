@@ -41,25 +41,18 @@ impl CallFile {
     /// Also for a damaged batch, because it may contain the end of any call.
     pub(crate) fn read(path: &Path, vault: &Vault) -> io::Result<Recovered> {
         let modified = fs::metadata(path)?.modified()?;
-        let mut messages = Vec::new();
+        let mut frames = Vec::new();
         Journal::read(path, OnDamage::Fail, |frame| {
-            messages.push(from_wire::open(frame.into(), vault).map_err(io::Error::other)?);
+            frames.push(frame.into());
             Ok(())
         })?;
-        let last_write = messages.last().and_then(|last| last.written_at.clone());
-        let now = Instant::now();
-        let mut recovered = Recovered::default();
         // Only the wall clock runs on while the host boots.
-        recovered.age = last_write
-            .as_ref()
-            .and_then(uptime::elapsed)
-            .unwrap_or_else(|| modified.elapsed().unwrap_or_default());
-        for message in messages {
-            let age = recovered.age + time_until(&message, last_write.as_ref());
-            let made_at = now.checked_sub(age).unwrap_or(now);
-            recovered.apply(from_wire::batch_made_at(message, made_at).map_err(io::Error::other)?);
-        }
-        Ok(recovered)
+        let age = |last_write: Option<&wire::HostUptime>| {
+            last_write
+                .and_then(uptime::elapsed)
+                .unwrap_or_else(|| modified.elapsed().unwrap_or_default())
+        };
+        from_wire::recovered(frames, vault, age, Instant::now()).map_err(io::Error::other)
     }
 
     /// Whether the last write has left nothing outdated on the disk.
@@ -83,7 +76,7 @@ impl CallFile {
         max_age: Duration,
         now: Instant,
     ) -> io::Result<()> {
-        let seal = |batch| frame(batch, &self.vault);
+        let seal = |batch| to_wire::frame(batch, &self.vault, uptime::now(), Instant::now());
         let has_expired = self.expiry(max_age).is_some_and(|expiry| expiry <= now);
         let written = if has_expired || self.journal.needs_snapshot(COMPACTION_SLACK) {
             self.outdated_since = None;
@@ -101,20 +94,6 @@ impl CallFile {
             self.outdated_since = self.path.try_exists().unwrap_or(true).then_some(now);
         })
     }
-}
-
-fn frame(batch: Batch, vault: &Vault) -> Vec<u8> {
-    let message = wire::CopyBatch {
-        written_at: uptime::now(),
-        ..to_wire::batch_message(batch, Instant::now())
-    };
-    to_wire::seal(&message, vault).to_vec()
-}
-
-/// The time from a batch until a later write. One process writes the whole file, so both are of the same boot.
-fn time_until(batch: &wire::CopyBatch, write: Option<&wire::HostUptime>) -> Duration {
-    let times = batch.written_at.as_ref().zip(write);
-    Duration::from_nanos(times.map_or(0, |(made, later)| later.nanos.saturating_sub(made.nanos)))
 }
 
 /// Removes a journal, and the snapshot that a crash may have left beside it. Blocks.

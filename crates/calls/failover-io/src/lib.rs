@@ -16,18 +16,19 @@ mod client;
 mod copies;
 mod driver;
 mod flush;
-mod from_wire;
+pub mod from_wire;
 mod hand_over;
 mod journal;
 mod members;
 mod path_watch;
+mod protection;
 mod purge;
 mod replication;
 mod service;
 mod tasks;
 #[cfg(test)]
 mod tests;
-mod to_wire;
+pub mod to_wire;
 mod uptime;
 mod writer;
 
@@ -47,9 +48,9 @@ pub use purge::NotPurged;
 pub use replication::Replication;
 pub use service::StandbyService;
 pub use tandem_failover::{
-    ADDRESS_CHECK_TIMEOUT, Advice, Approach, AudioCheck, AudioStep, End, EndGuard, FloatingPort,
-    LostCall, MediaHistory, MovedAudio, Observation, Orphan, Ownership, PeerAudio, PortState,
-    Reception, Saved,
+    ADDRESS_CHECK_TIMEOUT, Advice, Approach, AudioCheck, AudioStep, CallProtection, End, EndGuard,
+    FloatingPort, LostCall, MediaHistory, MovedAudio, Observation, Orphan, Ownership, PeerAudio,
+    PortState, Reception, Saved,
 };
 pub use tasks::Failover;
 

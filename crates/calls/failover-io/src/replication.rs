@@ -15,6 +15,7 @@ use tandem_failover::{Health, Process, Rejection, Report, Request, Survey};
 use tandem_membership::nodes::Nodes;
 use tandem_model::CallId;
 use tandem_outbound::{LocalGateway, Outbound, OutboundRequest};
+use tandem_tasks::take_fail_point;
 
 use crate::members::members;
 use crate::path_watch::{PATH_LOST, PathWatch};
@@ -148,8 +149,21 @@ impl Replication {
         }
     }
 
-    /// Passes the request of another node to the protocol.
-    pub(crate) fn handle(&self, request: Request) -> Result<Report, Rejection> {
+    /// Answers the request of another node.
+    pub(crate) async fn answer(&self, mut request: Request) -> Result<Report, Rejection> {
+        if let Request::Store { batch, .. } = &mut request
+            && take_fail_point("copies", self.plane().node_id())
+        {
+            batch.saved.clear();
+            self.copies.protocol().lose_copies(batch.primary);
+        }
+        if let Request::Survey(survey) = request {
+            return self.testify(survey).await;
+        }
+        self.handle(request)
+    }
+
+    fn handle(&self, request: Request) -> Result<Report, Rejection> {
         let reply = self
             .copies
             .protocol()
@@ -159,7 +173,7 @@ impl Replication {
     }
 
     /// Answers a survey, after this node has tried to reach the nodes that it names.
-    pub(crate) async fn testify(&self, survey: Survey) -> Result<Report, Rejection> {
+    async fn testify(&self, survey: Survey) -> Result<Report, Rejection> {
         let primary = survey.primary;
         let replies = self.probe(&survey).await;
         let mut report = self.handle(Request::Survey(survey))?;

@@ -1,8 +1,9 @@
 //! The gRPC service through which other nodes store copies of calls here, release them, ask and tell about calls.
 
 use std::sync::{Arc, Weak};
+use std::time::Instant;
 
-use tandem_failover::{self as failover, Rejection};
+use tandem_failover::{Rejection, Report};
 use tandem_model::CallId;
 use tandem_outbound::CallChange;
 use tandem_peers::{Sender, upgrade};
@@ -10,6 +11,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::standby_server::{Standby, StandbyServer};
 use tonic::{Request, Response, Status};
 
+use crate::to_wire::StandbyRequest;
 use crate::{Replication, from_wire, to_wire};
 
 /// Serves `tandem.internal.v1.Standby`.
@@ -24,9 +26,18 @@ impl Replication {
 }
 
 impl StandbyService {
-    fn handle(&self, request: failover::Request) -> Result<Response<wire::CopiesReply>, Status> {
-        upgrade(&self.0)?.handle(request).map_err(status)?;
-        Ok(Response::new(wire::CopiesReply {}))
+    async fn answer<T>(
+        &self,
+        request: Request<T>,
+        method: fn(T) -> StandbyRequest,
+    ) -> Result<Report, Status> {
+        let sender = Sender::of(&request)?.node;
+        let replication = upgrade(&self.0)?;
+        let vault = replication.plane().vault();
+        let request =
+            from_wire::request(sender, method(request.into_inner()), vault, Instant::now())
+                .map_err(|error| Status::invalid_argument(error.to_string()))?;
+        replication.answer(request).await.map_err(status)
     }
 }
 
@@ -35,38 +46,28 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::StoreCopiesRequest>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
-        let sender = Sender::of(&request)?;
-        let replication = upgrade(&self.0)?;
-        if !replication.copies().is_enabled() {
+        if !upgrade(&self.0)?.copies().is_enabled() {
             return Err(Status::unimplemented(
                 "failover.enabled is false at the standby",
             ));
         }
-        let request = from_wire::store(
-            sender.node,
-            request.into_inner(),
-            replication.plane().vault(),
-        )
-        .map_err(|error| Status::invalid_argument(error.to_string()))?;
-        self.handle(request)
+        let report = self.answer(request, StandbyRequest::Store).await?;
+        Ok(Response::new(to_wire::reply(&report)))
     }
 
     async fn release(
         &self,
         request: Request<wire::CopySource>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
-        let sender = Sender::of(&request)?;
-        let (primary, term) = from_wire::source(sender.node, request.into_inner());
-        self.handle(failover::Request::Release { primary, term })
+        let report = self.answer(request, StandbyRequest::Release).await?;
+        Ok(Response::new(to_wire::reply(&report)))
     }
 
     async fn survey(
         &self,
         request: Request<wire::SurveyRequest>,
     ) -> Result<Response<wire::SurveyReply>, Status> {
-        let sender = Sender::of(&request)?;
-        let survey = from_wire::survey(sender.node, request.into_inner());
-        let report = upgrade(&self.0)?.testify(survey).await.map_err(status)?;
+        let report = self.answer(request, StandbyRequest::Survey).await?;
         Ok(Response::new(to_wire::report(&report)))
     }
 
@@ -74,8 +75,8 @@ impl Standby for StandbyService {
         &self,
         request: Request<wire::TakeOverNotices>,
     ) -> Result<Response<wire::CopiesReply>, Status> {
-        let sender = Sender::of(&request)?;
-        self.handle(from_wire::notices(sender.node, request.into_inner()))
+        let report = self.answer(request, StandbyRequest::Tell).await?;
+        Ok(Response::new(to_wire::reply(&report)))
     }
 
     async fn flush(
@@ -91,7 +92,7 @@ impl Standby for StandbyService {
             .flush(None, &call, change)
             .await
             .map_err(|error| Status::unavailable(error.to_string()))?;
-        Ok(Response::new(wire::CopiesReply {}))
+        Ok(Response::new(wire::CopiesReply::default()))
     }
 }
 

@@ -32,6 +32,7 @@ fn saved(residency: Residency) -> Saved {
     Saved {
         floating_port: None,
         clock: None,
+        is_ringing: false,
         state: "an SRTP key".into(),
         residency,
         outline: "an outline".into(),
@@ -51,8 +52,8 @@ fn outline_survives_its_encoding() {
         saved: vec![(id(1), outlined.clone())],
         ..Batch::default()
     };
-    let sealed = to_wire::batch(batch, &vault);
-    let read = from_wire::batch(sealed, &vault).expect("a batch");
+    let sealed = to_wire::batch(batch, &vault, Instant::now());
+    let read = from_wire::batch(sealed, &vault, Instant::now()).expect("a batch");
     assert!(read.saved[0].1.saved == outlined.saved);
 }
 
@@ -198,7 +199,7 @@ fn journal_is_encrypted_and_survives_torn_writes() {
 fn written_calls(path: &Path, vault: &Vault) -> Vec<CallId> {
     let mut calls = Vec::new();
     Journal::read(path, OnDamage::Fail, |frame| {
-        let batch = from_wire::batch(frame.into(), vault).expect("a batch");
+        let batch = from_wire::batch(frame.into(), vault, Instant::now()).expect("a batch");
         calls.extend(batch.saved.into_iter().map(|(id, _)| id));
         Ok(())
     })

@@ -1,18 +1,89 @@
-//! Converts the requests and replies of failover to protobuf.
+//! Converts the requests and replies of failover to protobuf. Public for the simulation, which sends the same bytes as a node.
 
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_control_plane::Vault;
-use tandem_failover::{Batch, CallCopy, Notice, NoticeKind, PortState, Process, Report, Survey};
+use tandem_failover::{
+    Batch, CallCopy, Notice, NoticeKind, PortState, Process, Report, Request, Survey,
+};
 use tandem_model::CallId;
 use tandem_wire::internal as wire;
 
-/// Encodes and encrypts a batch for another node. Send it at once, because it has the present time of each call.
-pub(crate) fn batch(batch: Batch, vault: &Vault) -> Bytes {
-    seal(&batch_message(batch, Instant::now()), vault)
+/// The message of a request, by its method of the service `Standby`.
+#[derive(Clone)]
+pub enum StandbyRequest {
+    /// For [`Request::Store`].
+    Store(wire::StoreCopiesRequest),
+    /// For [`Request::Release`].
+    Release(wire::CopySource),
+    /// For [`Request::Survey`].
+    Survey(wire::SurveyRequest),
+    /// For [`Request::Tell`].
+    Tell(wire::TakeOverNotices),
+}
+
+/// Send the message at once, because a batch has the time of each call at `now`.
+#[must_use]
+pub fn request(request: Request, vault: &Vault, now: Instant) -> StandbyRequest {
+    match request {
+        Request::Store {
+            term,
+            refresh_interval,
+            batch: changes,
+        } => StandbyRequest::Store(wire::StoreCopiesRequest {
+            source: Some(source(changes.primary, term)),
+            batch: batch(changes, vault, now),
+            refresh_ms: u32::try_from(refresh_interval.as_millis()).unwrap_or(u32::MAX),
+        }),
+        Request::Release { primary, term } => StandbyRequest::Release(source(primary, term)),
+        Request::Survey(asked) => StandbyRequest::Survey(survey(&asked)),
+        // Notices are never passed on, so their sender is their author.
+        Request::Tell {
+            from: _,
+            notices: told,
+        } => StandbyRequest::Tell(notices(told)),
+    }
+}
+
+/// The offer of a call in a planned hand-over.
+#[must_use]
+pub fn offer(
+    primary: Process,
+    id: CallId,
+    copy: CallCopy,
+    vault: &Vault,
+    now: Instant,
+) -> wire::OfferRequest {
+    let offered = Batch {
+        saved: vec![(id, copy)],
+        ..Batch::default()
+    };
+    wire::OfferRequest {
+        source: Some(source(primary, 0)),
+        batch: batch(offered, vault, now),
+    }
+}
+
+/// A batch as the journal has it. `written_at` is the host's uptime at `now`.
+#[must_use]
+pub fn frame(
+    batch: Batch,
+    vault: &Vault,
+    written_at: Option<wire::HostUptime>,
+    now: Instant,
+) -> Vec<u8> {
+    let message = wire::CopyBatch {
+        written_at,
+        ..batch_message(batch, now)
+    };
+    seal(&message, vault).to_vec()
+}
+
+pub(crate) fn batch(batch: Batch, vault: &Vault, now: Instant) -> Bytes {
+    seal(&batch_message(batch, now), vault)
 }
 
 pub(crate) fn seal(message: &wire::CopyBatch, vault: &Vault) -> Bytes {
@@ -58,6 +129,7 @@ pub(crate) fn call_copy(copy: CallCopy, now: Instant) -> wire::CallCopy {
         outline: copy.saved.outline,
         parties: copy.parties,
         is_bye: copy.is_bye,
+        is_ringing: copy.saved.is_ringing,
         left_ip: copy.left_ip.map(|ip| ip.to_string()).unwrap_or_default(),
         floating_port: port
             .map(|port| SocketAddr::new(port.local_ip, port.address.port()).to_string())
@@ -70,33 +142,21 @@ pub(crate) fn call_copy(copy: CallCopy, now: Instant) -> wire::CallCopy {
     }
 }
 
-pub(crate) fn store(
-    term: u64,
-    refresh_interval: Duration,
-    changes: Batch,
-    vault: &Vault,
-) -> wire::StoreCopiesRequest {
-    wire::StoreCopiesRequest {
-        source: Some(source(changes.primary, term)),
-        batch: batch(changes, vault),
-        refresh_ms: u32::try_from(refresh_interval.as_millis()).unwrap_or(u32::MAX),
-    }
-}
-
-pub(crate) fn source(primary: Process, term: u64) -> wire::CopySource {
+fn source(primary: Process, term: u64) -> wire::CopySource {
     wire::CopySource {
         incarnation: primary.incarnation,
         term,
     }
 }
 
-pub(crate) fn survey(survey: &Survey) -> wire::SurveyRequest {
+fn survey(survey: &Survey) -> wire::SurveyRequest {
     let epochs = survey.epochs.iter();
     wire::SurveyRequest {
         owner: survey.primary.node,
         incarnation: survey.primary.incarnation,
         epochs: epochs.map(|(id, epoch)| (id.to_string(), *epoch)).collect(),
         asker: survey.asker.as_ref().map(|asker| wire::SurveyAsker {
+            node: Some(asker.node),
             rank: asker.rank,
             term: asker.term,
             version: asker.version,
@@ -106,17 +166,31 @@ pub(crate) fn survey(survey: &Survey) -> wire::SurveyRequest {
     }
 }
 
-pub(crate) fn report(report: &Report) -> wire::SurveyReply {
+/// The reply to any request but a survey.
+#[must_use]
+pub fn reply(report: &Report) -> wire::CopiesReply {
+    wire::CopiesReply {
+        digest: report
+            .digest
+            .map(|digest| digest.0.to_vec())
+            .unwrap_or_default(),
+    }
+}
+
+/// The reply to a survey.
+#[must_use]
+pub fn report(report: &Report) -> wire::SurveyReply {
     wire::SurveyReply {
         is_alive: report.is_alive,
         superseded: ids(&report.superseded),
         claimed: ids(&report.claimed),
         heard: report.heard.clone(),
         lost: ids(&report.lost),
+        reads_asker_node: true,
     }
 }
 
-pub(crate) fn notices(notices: Vec<Notice>) -> wire::TakeOverNotices {
+fn notices(notices: Vec<Notice>) -> wire::TakeOverNotices {
     let mut message = wire::TakeOverNotices::default();
     for notice in notices {
         let epochs = match notice.kind {

@@ -3,6 +3,7 @@
 //! The *primary* of a call, the process that carries it, sends batches to two kinds of *places*: its own disk, and its
 //! *standbys*, the gateways that continue the call if the primary fails. Each take-over of a call increases its *epoch*.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
@@ -11,7 +12,7 @@ use bytes::Bytes;
 use tandem_model::{AnchoredClock, CallId, Region, Residency};
 
 use crate::tombstones::{Tombstone, Tombstones};
-use crate::{NodeId, Notice, NoticeKind, Process};
+use crate::{Digest, NodeId, Notice, NoticeKind, Process};
 
 /// The most nodes that a copy names as its parties: those of about three take-overs.
 const MAX_PARTIES: usize = 8;
@@ -37,6 +38,8 @@ pub struct Saved {
     /// The call's own clock, by which all times of day in `state` and `outline` are measured. It runs on at each node that
     /// has the copy, whatever the wall clock shows there. `None` in a copy from release 0.3.0.
     pub clock: Option<AnchoredClock>,
+    /// Whether `state` is only enough to end the call, as before its answer.
+    pub is_ringing: bool,
 }
 
 /// The RTP port of a call at a floating address.
@@ -203,6 +206,8 @@ pub(crate) struct Contents {
     pub(crate) complete_version: Option<u64>,
     pub(crate) line: Vec<NodeId>,
     pub(crate) copies: CopyMap,
+    /// Of the ids in `copies`.
+    pub(crate) digest: Digest,
 }
 
 impl Contents {
@@ -216,9 +221,23 @@ impl Contents {
             self.complete_version = Some(batch.version);
         }
         self.line = batch.line;
-        self.copies.extend(batch.saved);
-        for id in &batch.ended {
-            self.copies.remove(id);
+        for (id, copy) in batch.saved {
+            match self.copies.entry(id) {
+                Entry::Occupied(mut held) => *held.get_mut() = copy,
+                Entry::Vacant(new) => {
+                    self.digest.toggle(new.key());
+                    new.insert(copy);
+                }
+            }
         }
+        for id in &batch.ended {
+            self.remove(id);
+        }
+    }
+
+    pub(crate) fn remove(&mut self, id: &CallId) -> Option<CallCopy> {
+        let copy = self.copies.remove(id)?;
+        self.digest.toggle(id);
+        Some(copy)
     }
 }

@@ -5,14 +5,17 @@
 //! its calls; it is unrelated to Raft. A *finding* is the result of a probe round, in which this node asks other nodes,
 //! the *witnesses*, whether they reach a silent primary.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use tandem_model::{CallId, Region};
 
 use crate::copy::Contents;
 use crate::floating::FloatingCopies;
-use crate::{Batch, CallCopy, CopyMap, LostCall, NodeId, Process, Recovered, Rejection};
+use crate::{
+    Batch, CallCopy, CopyMap, Decision, Digest, DropReason, LostCall, NodeId, Process, Recovered,
+    Rejection,
+};
 
 /// The most replicas without copies that are kept. They still show which calls of their primaries have ended.
 const MAX_EMPTY_REPLICAS: usize = 256;
@@ -21,7 +24,11 @@ const MAX_WITNESS_GAP: Duration = Duration::from_secs(8);
 
 /// The replicas of this process. The call limit of each primary bounds them.
 #[derive(Default)]
-pub(crate) struct HeldCopies(BTreeMap<Process, Replica>);
+pub(crate) struct HeldCopies {
+    replicas: BTreeMap<Process, Replica>,
+    /// The deletions that have yet to be logged.
+    dropped: VecDeque<Decision>,
+}
 
 /// The copies of one primary's calls: from that primary, or from this node's disk if the primary was its last process.
 pub(crate) struct Replica {
@@ -53,7 +60,7 @@ pub(crate) enum Setback {
 }
 
 impl HeldCopies {
-    /// Stores a batch at the node `own`.
+    /// Stores a batch at the node `own`, and returns the digest of all copies from its primary.
     pub(crate) fn store(
         &mut self,
         own: NodeId,
@@ -61,15 +68,25 @@ impl HeldCopies {
         refresh_interval: Duration,
         mut batch: Batch,
         now: Instant,
-    ) -> Result<(), Rejection> {
+    ) -> Result<Digest, Rejection> {
         let primary = batch.primary;
-        let current = self.0.get(&primary).map(|replica| replica.term);
+        let current = self.replicas.get(&primary).map(|replica| replica.term);
         // Only a first batch can begin a term, because the others build on the batches before them.
         let begins_term = batch.is_first && current < Some(term);
         if !begins_term && current != Some(term) {
             return Err(Rejection::StaleTerm);
         }
-        let replica = self.0.entry(primary).or_insert_with(|| Replica::new(now));
+        if batch.is_first {
+            let kept: BTreeSet<&CallId> = batch.saved.iter().map(|(id, _)| id).collect();
+            self.remove_all(primary, DropReason::NewTerm, |id| !kept.contains(id));
+        }
+        for id in &batch.ended {
+            self.remove(primary, id, DropReason::Ended);
+        }
+        let replica = self
+            .replicas
+            .entry(primary)
+            .or_insert_with(|| Replica::new(now));
         replica.term = term;
         replica.rank = batch.line.iter().position(|node| *node == own).unwrap_or(0);
         replica.refresh_interval = refresh_interval;
@@ -77,10 +94,11 @@ impl HeldCopies {
         replica.floating.apply(&batch, now);
         replica.contents.apply(batch);
         replica.hear_primary(now);
+        let digest = replica.contents.digest;
         if begins_term {
             self.forget_oldest_empty();
         }
-        Ok(())
+        Ok(digest)
     }
 
     /// Adds the calls of the last process of the node `own`, which may have been moved to another region since. Returns the
@@ -114,14 +132,15 @@ impl HeldCopies {
             replica.add_to_line(node);
         }
         let byes = replica.take_byes();
-        self.0.insert(replica.primary(), replica);
+        self.replicas.insert(replica.primary(), replica);
         byes
     }
 
     /// Drops the copies of terms before this one.
     pub(crate) fn release(&mut self, primary: Process, term: u64) {
         if self.get(primary).is_some_and(|replica| replica.term < term) {
-            self.0.remove(&primary);
+            self.remove_all(primary, DropReason::Released, |_| true);
+            self.replicas.remove(&primary);
         }
     }
 
@@ -136,24 +155,52 @@ impl HeldCopies {
     }
 
     fn drop_if(&mut self, id: &CallId, is_obsolete: impl Fn(&CallCopy) -> bool) {
-        for replica in self.0.values_mut() {
+        for replica in self.replicas.values_mut() {
             if replica.copies().get(id).is_some_and(&is_obsolete) {
-                replica.remove(id);
+                self.dropped
+                    .extend(replica.remove(id, DropReason::TakenOver));
             }
         }
     }
 
+    pub(crate) fn remove(&mut self, primary: Process, id: &CallId, reason: DropReason) {
+        let replica = self.replicas.get_mut(&primary);
+        self.dropped
+            .extend(replica.and_then(|replica| replica.remove(id, reason)));
+    }
+
+    /// Removes those copies from a primary that `is_meant`.
+    pub(crate) fn remove_all(
+        &mut self,
+        primary: Process,
+        reason: DropReason,
+        is_meant: impl Fn(&CallId) -> bool,
+    ) {
+        let held = self
+            .get(primary)
+            .into_iter()
+            .flat_map(|replica| replica.copies().keys());
+        for id in held.filter(|id| is_meant(id)).cloned().collect::<Vec<_>>() {
+            self.remove(primary, &id, reason);
+        }
+    }
+
+    /// The next deletion for the log.
+    pub(crate) fn poll_dropped(&mut self) -> Option<Decision> {
+        self.dropped.pop_front()
+    }
+
     pub(crate) fn get(&self, primary: Process) -> Option<&Replica> {
-        self.0.get(&primary)
+        self.replicas.get(&primary)
     }
 
     pub(crate) fn get_mut(&mut self, primary: Process) -> Option<&mut Replica> {
-        self.0.get_mut(&primary)
+        self.replicas.get_mut(&primary)
     }
 
     /// The replicas that have copies.
     pub(crate) fn replicas(&self) -> impl Iterator<Item = &Replica> {
-        self.0
+        self.replicas
             .values()
             .filter(|replica| !replica.copies().is_empty())
     }
@@ -166,12 +213,16 @@ impl HeldCopies {
 
     /// Drops the copies of all nodes but `own`.
     pub(crate) fn keep_only(&mut self, own: NodeId) {
-        self.0.retain(|primary, _| primary.node == own);
+        let others = self.replicas.keys().filter(|primary| primary.node != own);
+        for primary in others.copied().collect::<Vec<_>>() {
+            self.remove_all(primary, DropReason::Stopping, |_| true);
+            self.replicas.remove(&primary);
+        }
     }
 
     /// The copy of a call with the latest epoch, and its replica.
     pub(crate) fn latest(&self, id: &CallId) -> Option<(&Replica, &CallCopy)> {
-        self.0
+        self.replicas
             .values()
             .filter_map(|replica| Some((replica, replica.copies().get(id)?)))
             .max_by_key(|(_, copy)| copy.epoch)
@@ -179,14 +230,14 @@ impl HeldCopies {
 
     /// Lets every call be checked at its floating address again.
     pub(crate) fn forget_checks(&mut self) {
-        for replica in self.0.values_mut() {
+        for replica in self.replicas.values_mut() {
             replica.floating.forget_checks();
         }
     }
 
     fn forget_oldest_empty(&mut self) {
         let empty = self
-            .0
+            .replicas
             .values()
             .filter(|replica| replica.copies().is_empty());
         if empty.clone().count() > MAX_EMPTY_REPLICAS
@@ -194,7 +245,7 @@ impl HeldCopies {
                 .min_by_key(|replica| replica.heard_at)
                 .map(Replica::primary)
         {
-            self.0.remove(&oldest);
+            self.replicas.remove(&oldest);
         }
     }
 }
@@ -353,7 +404,8 @@ impl Replica {
     pub(crate) fn take_byes(&mut self) -> Vec<LostCall> {
         let epochs = self.rank().saturating_add(1);
         let byes = self.contents.copies.extract_if(.., |_, copy| copy.is_bye);
-        byes.filter_map(|(id, copy)| LostCall::reported(id, copy, epochs))
+        byes.inspect(|(id, _)| self.contents.digest.toggle(id))
+            .filter_map(|(id, copy)| LostCall::reported(id, copy, epochs))
             .collect()
     }
 
@@ -366,10 +418,16 @@ impl Replica {
         self.setbacks.clear();
     }
 
-    pub(crate) fn remove(&mut self, id: &CallId) {
-        self.contents.copies.remove(id);
+    /// Returns the entry for the log, if there was a copy.
+    fn remove(&mut self, id: &CallId, reason: DropReason) -> Option<Decision> {
+        self.contents.remove(id)?;
         self.setbacks.remove(id);
         self.floating.remove(id);
+        Some(Decision::CopyDropped {
+            call: id.clone(),
+            primary: self.primary(),
+            reason,
+        })
     }
 }
 
@@ -412,6 +470,7 @@ mod tests {
                 ..Batch::default()
             };
             held.store(2, term, Duration::ZERO, batch, Instant::now())
+                .map(drop)
         };
         assert_eq!(store(1, false), Err(Rejection::StaleTerm));
         assert_eq!(store(1, true), Ok(()));

@@ -7,7 +7,7 @@
 //!
 //! | Role | Modules |
 //! |---|---|
-//! | Primary | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `fence` finds out which calls have moved, `end_guard` holds back their ends, `path` notices peers that are no longer heard, and `lost_paths` remembers them |
+//! | Primary | `own` has the calls, `line` chooses the standbys, `standbys` feeds them, `digest` shows what they lack, `protection` measures the result, `fence` finds out which calls have moved, `end_guard` holds back their ends, `path` notices peers that are no longer heard, and `lost_paths` remembers them |
 //! | Standby | `held` has the copies, `probe_round` asks the witnesses, `verdict` decides on each call, and `floating` follows addresses that move between hosts |
 //! | New primary | `tombstones` remembers the take-overs, `notices` tells the other nodes, and `audio_check` makes sure that the audio follows |
 //!
@@ -15,6 +15,7 @@
 
 mod audio_check;
 mod copy;
+mod digest;
 mod end_guard;
 mod fence;
 mod floating;
@@ -29,6 +30,7 @@ mod output;
 mod own;
 mod path;
 mod probe_round;
+mod protection;
 mod protocol;
 mod report;
 mod standbys;
@@ -41,16 +43,17 @@ use std::time::Duration;
 
 pub use audio_check::{AudioCheck, AudioStep, MediaHistory, MovedAudio, Observation, PeerAudio};
 pub use copy::{Batch, CallCopy, CopyMap, FloatingPort, PortState, Recovered, Saved};
+pub use digest::Digest;
 pub use end_guard::EndGuard;
 pub use fence::Ownership;
 pub use floating::ADDRESS_CHECK_TIMEOUT;
 pub use lost_paths::LostPaths;
 pub use members::{Health, Member, Members};
 pub use message::{Asker, Outgoing, Rejection, Report, Request, Survey, Topic};
-pub use output::{Advice, Approach, Decision, LostCall, Orphan, Output};
+pub use output::{Advice, Approach, Decision, DropReason, LostCall, Orphan, Output};
 pub use path::{CallPath, Outage, PathMonitor, Reception};
+pub use protection::{CallProtection, Coverage, Protection};
 pub use protocol::{Barrier, End, Protocol};
-pub use standbys::Protection;
 pub use tombstones::{Notice, NoticeKind};
 
 /// The id of a member of the cluster.

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use tandem_model::CallId;
 
-use crate::{Batch, NodeId, Notice, Process};
+use crate::{Batch, Digest, NodeId, Notice, Process};
 
 /// A request to send. [`Protocol::handle_reply`](crate::Protocol::handle_reply) must follow, also after a failure.
 pub struct Outgoing {
@@ -104,6 +104,8 @@ pub struct Survey {
 pub struct Asker {
     /// The node.
     pub node: NodeId,
+    /// Whether `node` may only be a witness that has passed the question on, because the message has not named its author.
+    pub may_be_witness: bool,
     /// Its place in the primary's line, from 0.
     pub rank: u32,
     /// The term of its copies.
@@ -132,8 +134,8 @@ impl Survey {
     }
 }
 
-/// The reply to a survey. Other requests get an empty one.
-#[derive(Clone, Default, Debug)]
+/// The reply to a request. That to a batch has only the digest, and that to a release or to notices is empty.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Report {
     /// Whether the primary has answered the node's probe, or is the node.
     pub is_alive: bool,
@@ -145,6 +147,8 @@ pub struct Report {
     pub lost: Vec<CallId>,
     /// Calls that the node continues or ends, or would before the requester.
     pub claimed: Vec<CallId>,
+    /// The primary's calls of which the standby has copies, after it has stored a batch.
+    pub digest: Option<Digest>,
 }
 
 impl Report {

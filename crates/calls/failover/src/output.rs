@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_model::{AnchoredClock, CallId};
 
-use crate::{CallCopy, NodeId, Outgoing, Saved};
+use crate::{CallCopy, NodeId, Outgoing, Process, Saved};
 
 pub(crate) type Outputs = VecDeque<Output>;
 
@@ -137,6 +137,22 @@ pub enum Decision {
     },
     /// A standby has failed to store a batch, for the first time in a row.
     StandbyFailed(NodeId),
+    /// A standby lacks copies that it had stored, and gets them again.
+    CopiesResent {
+        /// The standby.
+        node: NodeId,
+        /// The calls that are sent, which include those that it lacks.
+        calls: usize,
+    },
+    /// This node has deleted its copy of a call.
+    CopyDropped {
+        /// The call.
+        call: CallId,
+        /// The process that had sent the copy.
+        primary: Process,
+        /// The cause.
+        reason: DropReason,
+    },
     /// A primary is overdue, and witnesses are asked.
     Suspected(NodeId),
     /// The primary, or a standby ahead of this one, still answers some node.
@@ -152,4 +168,23 @@ pub enum Decision {
     Superseded(CallId),
     /// Another node has reported the end of a call that this process still carries.
     ReportedElsewhere(CallId),
+}
+
+/// Why a standby deletes a copy.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DropReason {
+    /// The primary no longer has the call.
+    Ended,
+    /// The primary has begun to send all calls anew, and its first batch lacks this one.
+    NewTerm,
+    /// The primary has other standbys now.
+    Released,
+    /// This node has answered a survey, and has said that the copy is obsolete.
+    Obsolete(NodeId),
+    /// The call has moved since the copy was made, or was reported as lost.
+    TakenOver,
+    /// This process is about to end.
+    Stopping,
+    /// A test has injected the loss.
+    FailPoint,
 }

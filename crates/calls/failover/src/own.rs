@@ -11,7 +11,7 @@ use std::time::Instant;
 use tandem_model::{CallId, Residency};
 
 use crate::floating::HeldIps;
-use crate::{Batch, CallCopy, NodeId, Process, Saved};
+use crate::{Batch, CallCopy, Digest, NodeId, Process, Saved};
 
 /// A batch ends after this many bytes of ids and saved state.
 const BATCH_OCTETS: usize = 256 << 10;
@@ -32,6 +32,8 @@ pub(crate) struct OwnCall {
     pub(crate) state: State,
     /// The version from which on the call was copied.
     pub(crate) copied_since: u64,
+    /// The version from which on its copies are enough to continue the call. `None` while they are not.
+    pub(crate) continuable_since: Option<u64>,
     /// The round of questions that the call waits for; see `Fence`.
     pub(crate) awaited_round: u64,
     /// The target of a planned hand-over.
@@ -129,6 +131,8 @@ pub(crate) struct OwnCalls {
     version: u64,
     /// The residencies of the copied calls, each with the number of its calls.
     residencies: Vec<(Residency, usize)>,
+    /// Of the copied calls.
+    digest: Digest,
     superseded: BTreeSet<CallId>,
     /// A place without a backlog needs all calls.
     backlogs: BTreeMap<CopyTarget, VecDeque<CallId>>,
@@ -156,6 +160,10 @@ impl OwnCalls {
 
     pub(crate) fn residencies(&self) -> impl Iterator<Item = &Residency> {
         self.residencies.iter().map(|(residency, _)| residency)
+    }
+
+    pub(crate) fn digest(&self) -> Digest {
+        self.digest
     }
 
     pub(crate) fn superseded(&self) -> Vec<CallId> {
@@ -234,6 +242,22 @@ impl OwnCalls {
         self.backlogs.remove(&place);
     }
 
+    /// Makes the next batches for a place contain the calls that it may lack, and returns their number. Unlike
+    /// [`Self::restart`], this leaves the place its other copies meanwhile.
+    pub(crate) fn resend(&mut self, place: CopyTarget, missing: &Digest) -> usize {
+        let Some(backlog) = self.backlogs.get_mut(&place) else {
+            return 0;
+        };
+        let before = backlog.len();
+        backlog.extend(
+            self.calls
+                .keys()
+                .filter(|id| missing.may_contain(id))
+                .cloned(),
+        );
+        backlog.len() - before
+    }
+
     pub(crate) fn is_up_to_date(&self, place: CopyTarget) -> bool {
         self.backlogs.get(&place).is_some_and(VecDeque::is_empty)
     }
@@ -271,6 +295,7 @@ impl OwnCalls {
         let call = self.calls.remove(id)?;
         self.superseded.remove(id);
         if call.is_copied() {
+            self.digest.toggle(id);
             *self.calls_within(&call.copy.saved.residency) -= 1;
             self.residencies.retain(|(_, calls)| *calls > 0);
         }
@@ -284,7 +309,11 @@ impl OwnCalls {
         if !was_copied {
             call.copied_since = self.version;
         }
+        let is_continuable = call.is_copied() && !call.copy.saved.is_ringing && !call.copy.is_bye;
+        call.continuable_since =
+            is_continuable.then(|| call.continuable_since.unwrap_or(self.version));
         if call.is_copied() {
+            self.digest.toggle(id);
             *self.calls_within(&call.copy.saved.residency) += 1;
         }
         if call.state == State::Superseded {

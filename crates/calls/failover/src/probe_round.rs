@@ -313,6 +313,7 @@ fn survey(own: NodeId, replica: &Replica) -> Survey {
         epochs: copies.map(|(id, copy)| (id.clone(), copy.epoch)).collect(),
         asker: Some(Asker {
             node: own,
+            may_be_witness: false,
             rank: replica.rank(),
             term: replica.term(),
             version: replica.version(),

@@ -87,8 +87,9 @@ impl Knowledge<'_> {
         let call = self.own.get(id);
         let call = call.filter(|call| call.copy.epoch >= epoch && call.state != State::Superseded);
         if primary == self.process {
-            let is_needed = call.is_some_and(OwnCall::is_copied)
-                && !self.standbys.is_dismissed(asker.node, self.own);
+            let is_dismissed =
+                !asker.may_be_witness && self.standbys.is_dismissed(asker.node, self.own);
+            let is_needed = call.is_some_and(OwnCall::is_copied) && !is_dismissed;
             return if is_needed {
                 Answer::Claimed
             } else {

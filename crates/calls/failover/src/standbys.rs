@@ -4,14 +4,18 @@
 //! stop. A `Feed` is the stream of batches to one standby during one *term*, which begins with all calls and ends when
 //! a batch fails, the standby is replaced, or no call is left. A former standby is *released*, told to drop its copies,
 //! once the present ones have all calls. A *version* counts the changes of the calls.
+//!
+//! A standby may delete a copy by mistake. So each of its replies has a digest of its copies, and it gets the missing ones again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use tandem_model::CallId;
+
 use crate::line::Choice;
 use crate::output::Outputs;
-use crate::own::{CopyTarget, OwnCalls};
-use crate::{Decision, Members, NodeId, Outgoing, Output, Process, Request, Topic};
+use crate::own::{CopyTarget, OwnCall, OwnCalls};
+use crate::{Decision, Digest, Member, Members, NodeId, Outgoing, Output, Process, Request, Topic};
 
 /// The most time between two batches while calls last. A standby suspects the primary after two missing ones.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
@@ -23,15 +27,8 @@ const AVOIDANCE: Duration = Duration::from_secs(30);
 const FIRST_RETRY_PAUSE: Duration = Duration::from_millis(200);
 /// The longest such pause.
 const MAX_RETRY_PAUSE: Duration = Duration::from_secs(5);
-
-/// Where the calls of this process are copied, or would be if it had any.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub struct Protection {
-    /// At some other gateway.
-    pub has_standby: bool,
-    /// At a gateway in another region.
-    pub has_far_standby: bool,
-}
+/// The least time between two repairs. A standby does not keep the copy of a call that it knows to have moved.
+const REPAIR_PAUSE: Duration = Duration::from_millis(500);
 
 /// The nodes that have copies of this process's calls.
 #[derive(Default)]
@@ -67,13 +64,27 @@ struct Feed {
     stored: Option<Sent>,
     /// The version of the last complete batch that was stored.
     complete_version: u64,
+    /// The calls that the standby has lacked after that batch.
+    missing: Digest,
+    /// When they are sent again; `None` once that is under way.
+    repairs_at: Option<Instant>,
+    repaired_at: Option<Instant>,
+}
+
+impl Feed {
+    /// Whether the standby may have heard nothing from this process for `gap_limit`.
+    fn is_overdue(&self, gap_limit: Duration, now: Instant) -> bool {
+        let heard = self.stored.or(self.pending);
+        heard.is_some_and(|sent| now >= sent.at + gap_limit)
+    }
 }
 
 #[derive(Clone, Copy)]
 struct Sent {
     at: Instant,
     version: u64,
-    is_complete: bool,
+    /// The calls that the standby must have after the batch. `None` unless the batch is complete.
+    digest: Option<Digest>,
 }
 
 struct Failure {
@@ -103,6 +114,7 @@ impl Standbys {
         self.chosen = choice.line(own.residencies());
         self.close_needless_feeds(own);
         self.open_feeds(own, now, outputs);
+        self.repair(own, now, outputs);
         self.send_batches(primary, own, members, now, outputs);
         // A dead node has lost its copies, and a removed one cannot be reached.
         self.former.retain(|node, _| members.may_run(*node));
@@ -112,10 +124,12 @@ impl Standbys {
     }
 
     /// Notes that a standby has stored its batch. After a gap of `gap_limit`, it may have taken over calls meanwhile.
+    /// `held` is the digest in its reply, which release 0.4.0 lacks.
     pub(crate) fn handle_stored(
         &mut self,
         node: NodeId,
         term: u64,
+        held: Option<Digest>,
         gap_limit: Duration,
         now: Instant,
     ) {
@@ -130,7 +144,10 @@ impl Standbys {
             let heard_at = before.at;
             self.missed.push(Missed { node, heard_at });
         }
-        if sent.is_complete {
+        if let Some(expected) = sent.digest {
+            feed.missing = expected.difference(&held.unwrap_or(expected));
+            let due_at = feed.repaired_at.map_or(now, |at| at + REPAIR_PAUSE);
+            feed.repairs_at = (!feed.missing.is_empty()).then_some(due_at);
             feed.complete_version = sent.version;
             self.best_version = self.best_version.max(sent.version);
         }
@@ -183,12 +200,33 @@ impl Standbys {
 
     /// The standbys that may have heard nothing from this process for `gap_limit`.
     pub(crate) fn overdue(&self, gap_limit: Duration, now: Instant) -> BTreeSet<NodeId> {
-        let is_overdue = |feed: &Feed| {
-            let heard = feed.stored.or(feed.pending);
-            heard.is_some_and(|sent| now >= sent.at + gap_limit)
+        self.feeds
+            .iter()
+            .filter(|(_, feed)| feed.is_overdue(gap_limit, now))
+            .map(|(node, _)| *node)
+            .collect()
+    }
+
+    /// The standbys that have confirmed within `gap_limit` that they can continue a call, in their order.
+    pub(crate) fn holders(
+        &self,
+        id: &CallId,
+        call: &OwnCall,
+        members: &Members,
+        gap_limit: Duration,
+        now: Instant,
+    ) -> impl Iterator<Item = NodeId> {
+        let has_copy = move |feed: &Feed| {
+            call.continuable_since
+                .is_some_and(|since| since <= feed.complete_version)
+                && !feed.is_overdue(gap_limit, now)
+                && !feed.missing.may_contain(id)
         };
-        let overdue = self.feeds.iter().filter(|(_, feed)| is_overdue(feed));
-        overdue.map(|(node, _)| *node).collect()
+        // Outside the residency, a copy is only an outline.
+        let is_allowed = |member: &Member| call.copy.saved.residency.allows(member.region.as_ref());
+        self.chosen.iter().copied().filter(move |node| {
+            self.feeds.get(node).is_some_and(has_copy) && members.get(*node).is_some_and(is_allowed)
+        })
     }
 
     pub(crate) fn take_missed(&mut self) -> Vec<Missed> {
@@ -224,15 +262,12 @@ impl Standbys {
         self.feeds.is_empty() && self.former.is_empty()
     }
 
-    pub(crate) fn protection(&self, members: &Members) -> Protection {
-        let mut working = self
-            .chosen
+    /// The standbys that get the copies, or would if this process had calls.
+    pub(crate) fn usable(&self) -> impl Iterator<Item = NodeId> {
+        self.chosen
             .iter()
-            .filter(|node| !self.failures.contains_key(node));
-        Protection {
-            has_standby: working.clone().next().is_some(),
-            has_far_standby: working.any(|node| !members.is_near(*node)),
-        }
+            .copied()
+            .filter(|node| !self.failures.contains_key(node))
     }
 
     fn working(&self) -> impl Iterator<Item = &Feed> {
@@ -287,9 +322,22 @@ impl Standbys {
                 pending: None,
                 stored: None,
                 complete_version: 0,
+                missing: Digest::default(),
+                repairs_at: None,
+                repaired_at: None,
             };
             self.feeds.insert(node, feed);
             outputs.push_back(Output::Log(Decision::TermBegun { node, term }));
+        }
+    }
+
+    fn repair(&mut self, own: &mut OwnCalls, now: Instant, outputs: &mut Outputs) {
+        for (&node, feed) in &mut self.feeds {
+            if feed.repairs_at.take_if(|at| now >= *at).is_some() {
+                feed.repaired_at = Some(now);
+                let calls = own.resend(CopyTarget::Standby(node), &feed.missing);
+                outputs.push_back(Output::Log(Decision::CopiesResent { node, calls }));
+            }
         }
     }
 
@@ -321,7 +369,7 @@ impl Standbys {
             feed.pending = Some(Sent {
                 at: now,
                 version: batch.version,
-                is_complete: batch.is_complete,
+                digest: batch.is_complete.then(|| own.digest()),
             });
             let term = feed.term;
             outputs.push_back(Output::Send(Box::new(Outgoing {

@@ -6,6 +6,7 @@ use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 const TAKE_OVERS: &str = "tandem_failover_calls_total";
 const COPIES: &str = "tandem_failover_copies";
 const PROTECTED: &str = "tandem_failover_protected";
+const UNPROTECTED: &str = "tandem_failover_unprotected_calls";
 
 pub(super) fn describe() {
     describe_counter!(TAKE_OVERS, Unit::Count, "Failovers of calls, by outcome");
@@ -15,6 +16,11 @@ pub(super) fn describe() {
     }
     describe_gauge!(COPIES, Unit::Count, "Copies of calls, by holder");
     describe_gauge!(PROTECTED, "1 while calls are copied to this place");
+    describe_gauge!(
+        UNPROTECTED,
+        Unit::Count,
+        "Answered calls of this gateway that no standby at this place can continue"
+    );
 }
 
 /// Counts the outcome of a take-over: `resumed`, `failed` or `lost` at the new node, `fenced` at the former one, and
@@ -31,4 +37,9 @@ pub fn failover_copies(holder: &'static str, count: usize) {
 /// Sets whether this node's calls are copied to a place: `disk`, `standby` or `other-region`.
 pub fn failover_protected(place: &'static str, is_protected: bool) {
     gauge!(PROTECTED, "place" => place).set(u8::from(is_protected));
+}
+
+/// Sets the number of this node's answered calls that have no usable copy at a place: `standby` or `other-region`.
+pub fn failover_unprotected_calls(place: &'static str, count: usize) {
+    gauge!(UNPROTECTED, "place" => place).set(super::as_f64(count));
 }

@@ -1,6 +1,7 @@
 //! The gRPC service through which other gateways hand their calls to this one.
 
 use std::sync::{Arc, Weak};
+use std::time::Instant;
 
 use tandem_failover::{CallCopy, Process};
 use tandem_model::{CallId, ReasonCode};
@@ -76,13 +77,10 @@ impl Successor for SuccessorService {
         request: Request<wire::OfferRequest>,
     ) -> Result<Response<wire::OfferReply>, Status> {
         let sender = Sender::of(&request)?;
-        let request = request.into_inner();
-        let batch = from_wire::batch(request.batch, upgrade(&self.0)?.replication.plane().vault())
-            .map_err(|error| Status::invalid_argument(error.to_string()))?;
-        let Ok([(id, copy)]) = <[_; 1]>::try_from(batch.saved) else {
-            return Err(Status::invalid_argument("an offer must have one call"));
-        };
-        let (primary, _) = from_wire::source(sender.node, request.source.unwrap_or_default());
+        let vault = upgrade(&self.0)?.replication.plane().vault().clone();
+        let (primary, id, copy) =
+            from_wire::offer(sender.node, request.into_inner(), &vault, Instant::now())
+                .map_err(|error| Status::invalid_argument(error.to_string()))?;
         let outcome = self.take(&id, copy, primary).await?;
         Ok(Response::new(codec::to_wire(outcome)))
     }

@@ -16,7 +16,6 @@ use futures::StreamExt as _;
 use futures::future::{join_all, join3};
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, GatewayView};
-use tandem_failover::Batch;
 use tandem_model::{CallId, ReasonCode};
 use tandem_peers::PeerChannel;
 use tandem_tasks::stop_on_panic;
@@ -210,15 +209,9 @@ impl Offering {
         let Some(copy) = self.replication.copies().offer(call, node) else {
             return OfferOutcome::Declined;
         };
-        let plane = self.replication.plane();
-        let batch = Batch {
-            saved: vec![(call.clone(), copy)],
-            ..Batch::default()
-        };
-        let request = wire::OfferRequest {
-            source: Some(to_wire::source(self.replication.own_process(), 0)),
-            batch: to_wire::batch(batch, plane.vault()),
-        };
+        let vault = self.replication.plane().vault();
+        let primary = self.replication.own_process();
+        let request = to_wire::offer(primary, call.clone(), copy, vault, Instant::now());
         match self
             .call(node, OFFER_TIMEOUT, |mut client| async move {
                 client.offer(request).await

@@ -20,13 +20,14 @@ use crate::notices::Notices;
 use crate::output::Outputs;
 use crate::own::{CopyTarget, OwnCall, OwnCalls};
 use crate::probe_round::witnesses;
+use crate::protection::Meter;
 use crate::report::Knowledge;
 use crate::standbys::Standbys;
 use crate::tombstones::Tombstones;
 use crate::watchdog::Watchdog;
 use crate::{
-    Batch, CallCopy, Config, Member, Members, NodeId, Output, Ownership, Process, Protection,
-    Recovered, Rejection, Report, Request, Saved, Survey, Topic,
+    Batch, CallCopy, CallProtection, Config, Digest, DropReason, Member, Members, NodeId, Output,
+    Ownership, Process, Protection, Recovered, Rejection, Report, Request, Saved, Survey, Topic,
 };
 
 pub use take_over::End;
@@ -53,6 +54,7 @@ pub struct Protocol {
     members: Members,
     own: OwnCalls,
     standbys: Standbys,
+    meter: Meter,
     fence: Fence,
     held: HeldCopies,
     leftovers: Leftovers,
@@ -79,6 +81,7 @@ impl Protocol {
             members: Members::default(),
             own: OwnCalls::default(),
             standbys: Standbys::default(),
+            meter: Meter::default(),
             fence: Fence::default(),
             held: HeldCopies::default(),
             leftovers: Leftovers::default(),
@@ -143,6 +146,9 @@ impl Protocol {
             outputs,
         );
         self.advance_fence(now);
+        let gap_limit = self.config.silence_timeout;
+        self.meter
+            .advance(&self.own, &self.standbys, &self.members, gap_limit, now);
     }
 
     /// When [`Self::advance`] is due without further input. `None` for an idle gateway.
@@ -156,7 +162,9 @@ impl Protocol {
 
     /// The next action for the adapter.
     pub fn poll_output(&mut self) -> Option<Output> {
-        self.outputs.pop_front()
+        self.outputs
+            .pop_front()
+            .or_else(|| self.held.poll_dropped().map(Output::Log))
     }
 
     /// Handles the request of another node. For a survey, the adapter first sends its probes, and then adds their replies
@@ -170,7 +178,12 @@ impl Protocol {
                 term,
                 refresh_interval,
                 batch,
-            } => self.store(term, refresh_interval, batch, now)?,
+            } => {
+                return Ok(Report {
+                    digest: Some(self.store(term, refresh_interval, batch, now)?),
+                    ..Report::default()
+                });
+            }
             Request::Release { primary, term } => self.held.release(primary, term),
             Request::Survey(survey) if self.is_tied(&survey) => return Err(Rejection::Tie),
             Request::Survey(survey) => {
@@ -224,8 +237,9 @@ impl Protocol {
         let is_answered = reply.is_some();
         match topic {
             Topic::Store { term } if is_answered => {
+                let held = reply.and_then(|reply| reply.digest);
                 self.standbys
-                    .handle_stored(node, term, self.config.silence_timeout, now);
+                    .handle_stored(node, term, held, self.config.silence_timeout, now);
             }
             Topic::Store { term } => {
                 self.standbys
@@ -280,10 +294,33 @@ impl Protocol {
         self.standbys.stored_version() >= self.own.version() && !self.notices.is_busy(&self.members)
     }
 
-    /// Where this process's calls are copied.
+    /// How well this process's calls were protected at the last measurement, at most half a second ago.
     #[must_use]
     pub fn protection(&self) -> Protection {
-        self.standbys.protection(&self.members)
+        self.meter.protection(&self.standbys, &self.members)
+    }
+
+    /// The standbys that can continue a call of this process.
+    #[must_use]
+    pub fn protection_of(&self, id: &CallId, now: Instant) -> CallProtection {
+        let Some(call) = self.own.get(id) else {
+            return CallProtection::default();
+        };
+        let gap_limit = self.config.silence_timeout;
+        let holders = || {
+            self.standbys
+                .holders(id, call, &self.members, gap_limit, now)
+        };
+        CallProtection {
+            standbys: holders().collect(),
+            has_far_standby: holders().any(|node| !self.members.is_near(node)),
+        }
+    }
+
+    /// Deletes the copies from a primary without cause, so that a test can watch their repair.
+    pub fn lose_copies(&mut self, primary: Process) {
+        self.held
+            .remove_all(primary, DropReason::FailPoint, |_| true);
     }
 
     /// The number of copies of other processes' calls.
@@ -299,7 +336,7 @@ impl Protocol {
         refresh_interval: Duration,
         mut batch: Batch,
         now: Instant,
-    ) -> Result<(), Rejection> {
+    ) -> Result<Digest, Rejection> {
         if !self.takes_over {
             return Err(Rejection::StaleTerm);
         }
@@ -318,7 +355,8 @@ impl Protocol {
             .collect();
         self.abandon_outdated_checks(&batch);
         let moves = batch.moves();
-        self.held
+        let digest = self
+            .held
             .store(self.process.node, term, refresh_interval, batch, now)?;
         // The copy goes when the call ends, and its primary may fail before the former standbys have heard of the move.
         for (id, tombstone) in moves {
@@ -328,7 +366,7 @@ impl Protocol {
             self.watchdog.acquit(primary);
             self.withdraw_from(primary);
         }
-        Ok(())
+        Ok(digest)
     }
 
     /// The requester may act on this node's answer, so this node must not end a call without asking it in turn.

@@ -18,8 +18,8 @@ use crate::probe_round::{Failure, Finding};
 use crate::tombstones::Tombstone;
 use crate::verdict::{Case, Verdict};
 use crate::{
-    Advice, Approach, CallCopy, Decision, LostCall, NodeId, Notice, NoticeKind, Orphan, Output,
-    Process, Report, Survey,
+    Advice, Approach, CallCopy, Decision, DropReason, LostCall, NodeId, Notice, NoticeKind, Orphan,
+    Output, Process, Report, Survey,
 };
 
 /// Whether this process must report the end of a call.
@@ -256,9 +256,7 @@ impl Protocol {
             }
         }
         for id in &superseded {
-            if let Some(replica) = self.held.get_mut(primary) {
-                replica.remove(id);
-            }
+            self.held.remove(primary, id, DropReason::Obsolete(node));
             // The copy from which this process is trying has turned out to be obsolete.
             let attempt = self.own.get(id).and_then(OwnCall::attempt);
             if attempt.is_some_and(|attempt| {
