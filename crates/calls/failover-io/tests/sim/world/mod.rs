@@ -1,5 +1,7 @@
 //! Nodes that run the real protocol in simulated time, and the checks of the invariants.
 
+mod copies;
+mod races;
 mod requests;
 mod rooms;
 
@@ -11,11 +13,14 @@ use std::time::{Duration, Instant};
 use rand::SeedableRng as _;
 use rand::rngs::StdRng;
 use tandem_failover::{
-    Config, Members, NodeId, Outgoing, Output, Process, Protocol, Recovered, Report, Request,
-    Survey, Topic,
+    Config, CopyMap, Decision, Members, NodeId, Outgoing, Output, Process, Protocol, Report,
+    Request, Survey, Topic,
 };
 use tandem_model::{AnchoredClock, CallId, Residency};
 
+use self::copies::Deletions;
+pub(crate) use self::races::Race;
+use self::races::Races;
 use self::requests::Requests;
 use self::rooms::Instance;
 use crate::calls::{Call, Calls, Manner, Sbc};
@@ -24,10 +29,13 @@ use crate::detector::{Detector, PROBE_INTERVAL, Probe};
 use crate::floating::{FLOATING_IP, floating_ips};
 use crate::gateway::{Context, Gateway, SavedState};
 use crate::network::{Network, RegionId, peers_of, region_name, region_of, round_trip};
+use crate::wire::{self, Disk, Method, Packet, Release};
 
 const TICK: Duration = Duration::from_millis(50);
 /// How often calls look for their rooms.
 const ROOM_TICK: Duration = Duration::from_millis(500);
+/// The most time between two writes to the disk while calls last.
+const DISK_REFRESH: Duration = Duration::from_secs(1);
 /// Enough for the longest pause, the attempts until `max_outage`, and the timeout of a bridge.
 const SETTLE_TIME: Duration = Duration::from_secs(100);
 
@@ -55,16 +63,34 @@ pub(crate) struct World {
     rooms: Vec<Instance>,
     follows_rooms_at: Instant,
     requests: Requests,
+    deletions: Deletions,
+    races: Races,
     /// The node that has last begun a take-over.
     pub(crate) successor: Option<NodeId>,
 }
 
-#[derive(Default)]
 struct Host {
     node: Option<Node>,
+    release: Release,
     refuses_connections: bool,
-    disk: Recovered,
-    stopped_at: Option<Instant>,
+    /// Whether the node acknowledges copies, and does not keep them.
+    drops_copies: bool,
+    disk: Disk,
+    /// The calls on the disk while the node does not run.
+    left_on_disk: CopyMap,
+}
+
+impl Host {
+    fn new(now: Instant) -> Self {
+        Self {
+            node: None,
+            release: Release::Current,
+            refuses_connections: false,
+            drops_copies: false,
+            disk: Disk::new(now),
+            left_on_disk: CopyMap::new(),
+        }
+    }
 }
 
 struct Node {
@@ -99,12 +125,12 @@ enum Event {
         from: Process,
         number: u64,
         sent_at: Instant,
-        request: Box<Request>,
+        packet: Packet,
     },
     /// A reply, an error or a timeout. Only the first outcome of a request counts.
     Outcome {
         number: u64,
-        report: Option<Report>,
+        reply: Option<Packet>,
     },
     Bye(CallId),
 }
@@ -133,13 +159,15 @@ impl World {
             is_traced: std::env::var_os("SIM_TRACE").is_some(),
             began_at: now,
             now,
-            hosts: layout.iter().map(|node| (*node, Host::default())).collect(),
+            hosts: layout.iter().map(|node| (*node, Host::new(now))).collect(),
             events: BTreeMap::new(),
             serial: 0,
             erased_calls: BTreeSet::new(),
             rooms: Vec::new(),
             follows_rooms_at: now,
             requests: Requests::default(),
+            deletions: Deletions::default(),
+            races: Races::default(),
             successor: None,
         };
         for &node in layout {
@@ -183,9 +211,8 @@ impl World {
         };
         node.pass_members();
         let host = self.hosts.get_mut(&id).expect("a member");
-        let mut recovered = host.disk.clone();
-        recovered.age = host.stopped_at.map_or(Duration::ZERO, |at| self.now - at);
-        node.protocol.recover(recovered, self.now);
+        node.protocol.recover(host.disk.read(self.now), self.now);
+        host.left_on_disk.clear();
         host.node = Some(node);
         self.schedule(Duration::ZERO, process, Event::Tick);
     }
@@ -195,9 +222,14 @@ impl World {
         let host = self.hosts.get_mut(&id).expect("a member");
         if host.node.take().is_some() {
             host.refuses_connections = refuses_connections;
-            host.stopped_at = Some(self.now);
+            host.left_on_disk = host.disk.read(self.now).copies().clone();
         }
         self.note_erased(&known);
+    }
+
+    /// Lets a node exchange the messages of release 0.4.0.
+    pub(crate) fn downgrade(&mut self, id: NodeId) {
+        self.hosts.get_mut(&id).expect("a member").release = Release::Former;
     }
 
     pub(crate) fn pause(&mut self, id: NodeId, duration: Duration) {
@@ -329,6 +361,7 @@ impl World {
                 continue;
             };
             primary.gateway.freeze(&id, now);
+            let (process, id, copy) = wire::offer(process, id, copy, now);
             self.with_gateway(to, |gateway, cx| {
                 if let Some(orphan) = cx.protocol.adopt(&id, copy, process) {
                     gateway.resume(&orphan, cx);
@@ -357,6 +390,7 @@ impl World {
             self.start(node);
         }
         self.run_for(SETTLE_TIME);
+        self.check_protection();
         let seed = self.seed;
         for ((id, call), carriers) in self.calls.iter().zip(self.carriers_of_calls()) {
             let context = format!("seed {seed}, {id} at {carriers:?}: {call:?}");
@@ -425,7 +459,7 @@ impl World {
         for id in self.members() {
             let mut here = self.claimed_at(id);
             let host = &self.hosts[&id];
-            for (call, copy) in host.disk.copies() {
+            for (call, copy) in host.disk.read(self.now).copies() {
                 let accepted = self.calls.get(call).accepted_sequence;
                 if SavedState::read(&copy.saved.state)
                     .is_none_or(|state| state.sequence >= accepted)
@@ -501,6 +535,7 @@ impl World {
             if self.now >= self.follows_rooms_at {
                 self.follows_rooms_at = self.now + ROOM_TICK;
                 self.follow_rooms();
+                self.observe_state();
             }
             let Some(node) = self
                 .running(process.node)
@@ -534,15 +569,24 @@ impl World {
                 from,
                 number,
                 sent_at,
-                mut request,
+                packet,
             } => {
-                self.transmit_clocks(&mut request, sent_at);
-                self.handle_request(id, from, number, *request);
+                let method = packet.method;
+                let host = &self.hosts[&id];
+                let mut request = host.release.read_request(from.node, packet, self.now);
+                if let Request::Store { batch, .. } = &mut request
+                    && host.drops_copies
+                {
+                    batch.saved.clear();
+                }
+                self.note_transit(&request, sent_at);
+                self.handle_request(id, from, number, method, request);
             }
-            Event::Outcome { number, report } => {
+            Event::Outcome { number, reply } => {
                 let Some((other, purpose)) = self.node(id).requests.remove(&number) else {
                     return;
                 };
+                let report = reply.map(|packet| self.hosts[&id].release.read_reply(packet));
                 self.handle_outcome(id, other, &purpose, report);
             }
             Event::Bye(call) => self.with_gateway(id, |gateway, cx| gateway.handle_bye(&call, cx)),
@@ -589,8 +633,9 @@ impl World {
         }
         let host = self.hosts.get_mut(&id).expect("a member");
         let protocol = &mut host.node.as_mut().expect("a running node").protocol;
-        if !protocol.is_disk_up_to_date() || protocol.own_calls() > 0 {
-            host.disk.apply(protocol.next_disk_batch());
+        let is_refresh_due = protocol.own_calls() > 0 && now >= host.disk.written_at + DISK_REFRESH;
+        if !protocol.is_disk_up_to_date() || is_refresh_due {
+            host.disk.write(protocol.next_disk_batch(), now);
         }
         let process = self.node(id).process;
         self.follow_requests(process);
@@ -613,6 +658,8 @@ impl World {
                     orphan.id, orphan.take_overs, orphan.approach
                 ));
                 self.note_unheard(id, &orphan.id);
+                let process = self.node(id).process;
+                self.observe_attempt(process, &orphan);
                 self.successor = Some(id);
                 self.with_gateway(id, |gateway, cx| gateway.resume(&orphan, cx));
             }
@@ -627,7 +674,18 @@ impl World {
             Output::Fence { superseded, lease } => {
                 self.with_gateway(id, |gateway, cx| gateway.fence(&superseded, lease, cx));
             }
-            Output::Log(decision) => self.trace(format_args!("{id}: {decision:?}")),
+            Output::Log(decision) => {
+                self.trace(format_args!("{id}: {decision:?}"));
+                if let Decision::CopyDropped {
+                    call,
+                    primary,
+                    reason,
+                } = decision
+                {
+                    let standby = self.node(id).process;
+                    self.note_deletion(standby, primary, call, reason);
+                }
+            }
         }
     }
 
@@ -661,14 +719,14 @@ impl World {
             from,
             Event::Outcome {
                 number,
-                report: None,
+                reply: None,
             },
         );
         let Some(delay) = self.network.carry(id, to, &mut self.random) else {
             return;
         };
         if let Some(receiver) = self.running(to).map(|node| node.process) {
-            let request = Box::new(request);
+            let packet = self.hosts[&id].release.write_request(request, self.now);
             self.schedule(
                 delay,
                 receiver,
@@ -676,7 +734,7 @@ impl World {
                     from,
                     number,
                     sent_at: self.now,
-                    request,
+                    packet,
                 },
             );
         } else if self
@@ -689,18 +747,18 @@ impl World {
                 from,
                 Event::Outcome {
                     number,
-                    report: None,
+                    reply: None,
                 },
             );
         }
     }
 
-    fn transmit_clocks(&mut self, request: &mut Request, sent_at: Instant) {
+    /// The clock of a call stands still while its copy is on its way.
+    fn note_transit(&mut self, request: &Request, sent_at: Instant) {
         let Request::Store { batch, .. } = request else {
             return;
         };
-        for (id, copy) in &mut batch.saved {
-            clocks::transmit(copy, sent_at, self.now);
+        for (id, copy) in &batch.saved {
             let call = self.calls.get(id);
             call.note_transit(copy.epoch, self.now - sent_at);
         }
@@ -710,7 +768,14 @@ impl World {
         clocks::wall_clock(self.seed, id, self.began_at)
     }
 
-    fn handle_request(&mut self, id: NodeId, from: Process, number: u64, request: Request) {
+    fn handle_request(
+        &mut self,
+        id: NodeId,
+        from: Process,
+        number: u64,
+        method: Method,
+        request: Request,
+    ) {
         let now = self.now;
         let Request::Survey(survey) = request else {
             let node = self.node(id);
@@ -718,9 +783,15 @@ impl World {
             let report = node.protocol.handle_request(request.clone(), now).ok();
             if let (Request::Store { batch, .. }, Some(_)) = (&request, &report) {
                 self.requests.note_stored(standby, batch);
+                self.observe_requests(from);
+                self.check_deletions(standby, batch);
             }
-            return self.reply(id, from, number, report);
+            return self.reply(id, from, number, method, report);
         };
+        let is_primary = survey.primary == self.node(id).process;
+        if is_primary && self.is_relayed(from, number) && survey.asker.is_some() {
+            self.count(Race::RelayedSurvey);
+        }
         let mut open_probes = 0;
         for &probed in &survey.probes {
             let node = self.node(id);
@@ -789,17 +860,39 @@ impl World {
             .protocol
             .handle_request(Request::Survey(testimony.survey), now);
         let Ok(mut report) = report else {
-            return self.reply(id, testimony.requester, number, None);
+            return self.reply(id, testimony.requester, number, Method::Survey, None);
         };
         for (probed, reply) in testimony.replies {
             report.add_probe(primary, probed, reply);
         }
-        self.reply(id, testimony.requester, number, Some(report));
+        self.reply(
+            id,
+            testimony.requester,
+            number,
+            Method::Survey,
+            Some(report),
+        );
     }
 
-    fn reply(&mut self, id: NodeId, to: Process, number: u64, report: Option<Report>) {
+    /// Whether a witness waits for the reply to this request.
+    fn is_relayed(&self, from: Process, number: u64) -> bool {
+        let open = self
+            .running(from.node)
+            .and_then(|node| node.requests.get(&number));
+        matches!(open, Some((_, Purpose::Probe { .. })))
+    }
+
+    fn reply(
+        &mut self,
+        id: NodeId,
+        to: Process,
+        number: u64,
+        method: Method,
+        report: Option<Report>,
+    ) {
         if let Some(delay) = self.network.carry(id, to.node, &mut self.random) {
-            self.schedule(delay, to, Event::Outcome { number, report });
+            let reply = report.map(|report| self.hosts[&id].release.write_reply(method, &report));
+            self.schedule(delay, to, Event::Outcome { number, reply });
         }
     }
 

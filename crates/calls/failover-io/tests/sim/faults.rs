@@ -46,6 +46,7 @@ pub(crate) enum Fault {
 impl Fault {
     pub(crate) fn inject(self, world: &mut World) {
         world.trace(format_args!("{self:?}"));
+        let cuts = world.network.cuts();
         match self {
             Self::Kill(node) => world.stop(node, true),
             Self::PowerOff(node) => world.stop(node, false),
@@ -78,6 +79,7 @@ impl Fault {
             Self::ShareAddress(node) => world.network.holders.push(node),
             Self::RemoveAddress => world.network.holders.clear(),
         }
+        world.observe_links(cuts);
     }
 
     fn random(world: &mut World) -> Self {
@@ -115,7 +117,7 @@ fn cut(world: &mut World, is_meant: impl Fn(NodeId, NodeId) -> bool) {
 }
 
 /// The features of a schedule beside single calls and single faults.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Mix {
     /// Nothing. The seeds that have found a fault in this way depend on that.
     Plain,

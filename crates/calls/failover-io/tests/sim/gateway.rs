@@ -82,7 +82,7 @@ impl SavedState {
         })
     }
 
-    fn skip(mut self, epochs: u32) -> Self {
+    pub(crate) fn skip(mut self, epochs: u32) -> Self {
         self.sequence += SKIPPED_REQUESTS * epochs;
         self
     }
@@ -109,6 +109,7 @@ impl LiveCall {
         let saved = Saved {
             state: [octets.as_flattened(), &started].concat().into(),
             clock: Some(self.clock),
+            is_ringing: false,
             residency: cx.calls.get(id).residency.clone(),
             outline: started.to_vec().into(),
             floating_port: self.source.is_floating.then_some(port),
@@ -155,6 +156,20 @@ impl Gateway {
     pub(crate) fn carries(&self, id: &CallId) -> bool {
         let call = self.calls.get(id);
         call.is_some_and(|call| call.attempt.is_none())
+    }
+
+    /// The calls whose peers have yet to accept this gateway.
+    pub(crate) fn attempts(&self) -> impl Iterator<Item = &CallId> {
+        let calls = self.calls.iter();
+        calls
+            .filter(|(_, call)| call.attempt.is_some())
+            .map(|(id, _)| id)
+    }
+
+    /// The calls that this gateway carries, each with whether it holds back an end.
+    pub(crate) fn carried(&self) -> impl Iterator<Item = (&CallId, bool)> {
+        let carried = self.calls.iter().filter(|(_, call)| call.attempt.is_none());
+        carried.map(|(id, call)| (id, call.ending.is_some()))
     }
 
     pub(crate) fn answer(&mut self, id: &CallId, cx: &mut Context<'_>) {

@@ -60,6 +60,10 @@ impl Network {
         self.loss = 0.0;
     }
 
+    pub(crate) fn cuts(&self) -> usize {
+        self.cuts.len()
+    }
+
     pub(crate) fn connects(&self, one: NodeId, other: NodeId) -> bool {
         !self.cuts.contains(&[one, other]) && !self.cuts.contains(&[other, one])
     }

@@ -9,6 +9,8 @@ mod faults;
 mod floating;
 mod gateway;
 mod network;
+mod protection;
+mod wire;
 mod world;
 
 use std::time::Duration;
@@ -17,7 +19,7 @@ use calls::Sbc;
 use faults::{Fault, Mix};
 use tandem_failover::NodeId;
 use tandem_model::CallId;
-use world::World;
+use world::{Race, World};
 
 /// The seeds of CI.
 const SEEDS: u64 = 24;
@@ -50,11 +52,18 @@ fn world_with_calls() -> World {
     world
 }
 
-fn run_seed(seed: u64) {
-    run_mix(seed, Mix::Plain);
+/// Runs seeds that are known to meet a race. A change of the protocol's timing may shift their faults.
+fn run_race(race: Race, mix: Mix, seeds: &[u64]) {
+    let has_race = |seed: &u64| run_mix(*seed, mix).races().contains_key(&race);
+    let missed: Vec<&u64> = seeds.iter().filter(|seed| !has_race(seed)).collect();
+    assert!(
+        missed.is_empty(),
+        "the seeds {missed:?} no longer meet {race:?}: take others from the output of the tests named random_faults"
+    );
 }
 
-fn run_mix(seed: u64, mix: Mix) {
+#[expect(clippy::print_stdout, reason = "it shows which seeds meet a race")]
+fn run_mix(seed: u64, mix: Mix) -> World {
     let layout = LAYOUTS[usize::try_from(seed).expect("a small seed") % LAYOUTS.len()];
     let mut world = if mix == Mix::Addresses {
         World::with_floating_address(seed, layout)
@@ -63,6 +72,8 @@ fn run_mix(seed: u64, mix: Mix) {
     };
     faults::run_schedule(&mut world, mix);
     world.heal_and_check();
+    println!("{mix:?}, seed {seed}: {:?}", world.races());
+    world
 }
 
 #[test]
@@ -71,12 +82,17 @@ fn random_faults() {
 }
 
 #[test]
+fn random_faults_of_single_calls() {
+    run_seeds(Mix::Plain);
+}
+
+#[test]
 fn random_faults_behind_sbcs() {
     run_seeds(Mix::Sbcs);
 }
 
 fn run_seeds(mix: Mix) {
-    for_each_seed(|seed| run_mix(seed, mix));
+    for_each_seed(|seed| drop(run_mix(seed, mix)));
 }
 
 fn for_each_seed(run: impl Fn(u64) + std::panic::RefUnwindSafe) {
@@ -91,74 +107,62 @@ fn for_each_seed(run: impl Fn(u64) + std::panic::RefUnwindSafe) {
 
 #[test]
 fn standby_ends_no_call_that_a_silent_one_behind_it_continues() {
-    run_seed(216);
+    run_race(Race::RivalOutOfReach, Mix::Plain, &[216]);
 }
 
 #[test]
 fn isolated_standby_ends_no_call_that_its_restarted_primary_continues() {
-    run_seed(273);
+    run_race(Race::PrimaryOutOfReach, Mix::Plain, &[273]);
 }
 
 #[test]
 fn two_standbys_that_both_count_as_first_report_one_end() {
-    for seed in [25, 174, 874] {
-        run_seed(seed);
-    }
+    run_race(Race::BothFirst, Mix::Plain, &[25, 174, 874]);
 }
 
 #[test]
 fn primary_ends_no_call_that_a_crashed_standby_has_on_its_disk() {
-    for seed in [718, 973] {
-        run_seed(seed);
-    }
+    run_race(Race::EndOfCallOnDisk, Mix::Plain, &[718, 973]);
 }
 
 #[test]
 fn cut_during_an_attempt_ends_no_call() {
-    for seed in [901, 908] {
-        run_seed(seed);
-    }
+    run_race(Race::CutDuringAttempt, Mix::Plain, &[901, 908]);
 }
 
 #[test]
 fn paused_node_ends_no_call_that_its_restarted_primary_took_back() {
-    run_seed(702);
+    run_race(Race::PausedAttempt, Mix::Plain, &[702]);
 }
 
 #[test]
 fn failed_attempt_leaves_the_next_node_its_turn() {
-    for seed in [359, 1771, 1985] {
-        run_seed(seed);
-    }
+    run_race(Race::NextTurn, Mix::Plain, &[359, 1771, 1985]);
 }
 
 #[test]
 fn healing_partition_ends_a_call_once() {
-    run_seed(1581);
+    run_race(Race::HealDuringAttempt, Mix::Plain, &[1581]);
 }
 
 #[test]
 fn latched_audio_that_returns_ends_no_moved_call() {
-    run_mix(398, Mix::Sbcs);
+    run_race(Race::LatchedToFormerPrimary, Mix::Sbcs, &[398]);
 }
 
 #[test]
 fn attempt_on_a_disk_ends_no_call_that_its_restarted_primary_took_back() {
-    run_mix(573, Mix::Full);
+    run_race(Race::AttemptOnDisk, Mix::Full, &[573]);
 }
 
 #[test]
 fn standbys_with_one_epoch_end_a_call_once() {
-    for seed in [445, 505, 522, 804] {
-        run_mix(seed, Mix::Full);
-    }
+    run_race(Race::SameEpoch, Mix::Full, &[445, 505, 522, 804]);
 }
 
 #[test]
 fn request_is_not_acknowledged_by_a_standby_that_has_missed_its_gateway() {
-    for seed in [27, 210, 432] {
-        run_mix(seed, Mix::Full);
-    }
+    run_race(Race::RequestAfterMove, Mix::Full, &[27, 210, 432]);
 }
 
 #[test]

@@ -1,8 +1,8 @@
-//! The wall clocks of the hosts, which differ by hours, and the way of a call's clock from one host to another.
+//! The wall clocks of the hosts, which differ by hours.
 
 use std::time::{Duration, Instant};
 
-use tandem_failover::{CallCopy, NodeId};
+use tandem_failover::NodeId;
 use tandem_model::{AnchoredClock, Timestamp};
 
 /// Some time in 2027.
@@ -17,11 +17,4 @@ pub(crate) fn wall_clock(seed: u64, node: NodeId, now: Instant) -> AnchoredClock
     let lead = Duration::from_hours(node * step % HOURS_OF_SPREAD);
     let start = Timestamp::default().saturating_add(EARLIEST_START + lead);
     AnchoredClock::new(start, now)
-}
-
-/// Does what the encoding does: an `Instant` cannot be sent, so the clock stands still while the copy is on its way.
-pub(crate) fn transmit(copy: &mut CallCopy, sent_at: Instant, arrived_at: Instant) {
-    if let Some(clock) = &mut copy.saved.clock {
-        *clock = AnchoredClock::new(clock.time_at(sent_at), arrived_at);
-    }
 }

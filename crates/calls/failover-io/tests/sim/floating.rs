@@ -10,8 +10,8 @@ use tandem_failover::NodeId;
 use crate::calls::Manner;
 use crate::faults::{Fault, Mix};
 use crate::network::region_of;
-use crate::world::{World, is_gateway};
-use crate::{for_each_seed, run_mix, run_seeds, seconds};
+use crate::world::{Race, World, is_gateway};
+use crate::{for_each_seed, run_race, run_seeds, seconds};
 
 pub(crate) const FLOATING_IP: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 100));
 
@@ -40,10 +40,12 @@ fn random_faults() {
 }
 
 #[test]
-fn seeds_that_have_found_bugs() {
-    for seed in [128, 269, 284, 610, 732] {
-        run_mix(seed, Mix::Addresses);
-    }
+fn call_at_two_hosts_with_the_address_ends_once() {
+    run_race(
+        Race::TwoAtAddress,
+        Mix::Addresses,
+        &[128, 269, 284, 610, 732],
+    );
 }
 
 /// Unlike [`random_faults`], these leave a way to every peer, so no call may end.

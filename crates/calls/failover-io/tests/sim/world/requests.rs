@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use tandem_failover::{Barrier, Batch, Process};
 use tandem_model::{CallId, ReasonCode};
 
-use super::World;
+use super::{Race, World};
 use crate::gateway::SavedState;
 
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(3);
@@ -80,6 +80,16 @@ impl World {
             fails_at: self.now + FLUSH_TIMEOUT,
         });
         self.advance(gateway.node);
+    }
+
+    /// Notes that a standby has stored a batch of this gateway.
+    pub(super) fn observe_requests(&mut self, gateway: Process) {
+        let is_late = |request: &Pending| {
+            request.gateway == gateway && self.calls.get(&request.call).follows != gateway
+        };
+        if self.requests.pending.iter().any(is_late) {
+            self.count(Race::RequestAfterMove);
+        }
     }
 
     pub(crate) fn acknowledged_requests(&self) -> usize {
