@@ -166,6 +166,7 @@ fn allowed_fields(call: wire::Call) -> wire::Call {
         sent_quality: call.sent_quality,
         quality: call.quality,
         recording_ids: call.recording_ids,
+        protection: call.protection,
         ..wire::Call::default()
     }
 }

@@ -10,6 +10,11 @@ export interface Gaps {
   problems?: string[];
 }
 
+export interface CallProtection {
+  standby_node_ids: Uint64[];
+  has_other_region: boolean;
+}
+
 export interface Call {
   project: string;
   sip_account_id: string;
@@ -37,6 +42,7 @@ export interface Call {
   media_encryption: string;
   peer_reason: string;
   held_by: string;
+  protection?: CallProtection;
   media?: Media;
   trunk_id: string;
   rule_id: string;

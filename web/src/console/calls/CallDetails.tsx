@@ -1,6 +1,6 @@
 // The fields of a call's record.
 import {Badge, Card, type Tone} from "../../shared/components";
-import type {Call, CallStep} from "../api/messages";
+import type {Call, CallProtection, CallStep} from "../api/messages";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {capitalized, dateAndTime, ifSet, printable, seconds, timeOfDay} from "../ui/format";
 import {Facts} from "../ui/layout";
@@ -14,6 +14,12 @@ const ENCRYPTION: Record<string, string> = {
 };
 
 const PeerText = ({text}: {text: string}) => <code>{printable(text)}</code>;
+
+function standbysOf({standby_node_ids: nodes, has_other_region}: CallProtection) {
+  if (nodes.length === 0) return <Badge tone="warning">None holds this call</Badge>;
+  const names = nodes.map((node) => `Node ${node}`).join(", ");
+  return has_other_region ? names : `${names} (none in another region)`;
+}
 
 function factsOf(call: Call) {
   const after = (at?: string) => at && `After ${seconds((Date.parse(at) - Date.parse(call.started_at)) / 1000)}`;
@@ -37,6 +43,7 @@ function factsOf(call: Call) {
     Number: call.number_is_hidden && "Hidden",
     Country: call.country,
     Region: call.region,
+    Standbys: call.protection && standbysOf(call.protection),
     "Route set": call.route_set_id && <ObjectLink kind="route_set" id={call.route_set_id} />,
     "API key": call.api_key,
     Participant: call.participant_identity,

@@ -22,6 +22,8 @@ mod replay;
 mod to_wire;
 mod what_if;
 
+use std::sync::Arc;
+
 use tandem_api_base::auth::Caller;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::commands::Commands;
@@ -31,6 +33,7 @@ use tandem_api_base::{ApiError, Handles};
 use tandem_api_calls::records::Records;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::Routing;
+use tandem_failover_io::Replication;
 use tandem_model::{ProjectId, Revision};
 use tandem_wire::admin as wire;
 
@@ -44,6 +47,7 @@ pub(crate) struct ExplainService {
     forwarder: Forwarder,
     planner: DraftPlanner,
     records: Records,
+    replication: Arc<Replication>,
     warnings: Warnings,
 }
 
@@ -55,6 +59,7 @@ impl ExplainService {
             forwarder: handles.forwarder.clone(),
             planner: DraftPlanner::new(handles),
             records,
+            replication: Arc::clone(&handles.replication),
             warnings: handles.warnings.clone(),
         }
     }

@@ -15,11 +15,11 @@ use tandem_api_calls::call_to_wire::{
 };
 use tandem_api_calls::hidden_numbers::{HiddenNumbers, as_seen_by};
 use tandem_api_calls::records::{FoundCall, id_of};
-use tandem_call_log::{CallKey, CallRecord, Direction, RouteRecord};
+use tandem_call_log::{CallKey, CallRecord, CallState, Direction, RouteRecord};
 use tandem_call_store::CallName;
 use tandem_dispatch::explain::quoted;
 use tandem_dispatch::{Attempt, Routing};
-use tandem_model::{ReasonCode, normalize};
+use tandem_model::{CallId, ReasonCode, normalize};
 use tandem_sip_trace::Captured;
 use tandem_wire::admin as wire;
 
@@ -91,6 +91,7 @@ impl ExplainService {
         let explained = explained?;
         let call = wire::Call {
             recording_ids,
+            protection: self.protection(&record.id),
             node_id: found.call.node_id,
             region: found.call.region.clone(),
             quality: quality_to_wire(record),
@@ -102,6 +103,16 @@ impl ExplainService {
             ..call_to_wire(record)
         };
         Ok(as_seen_by(&context.caller, call))
+    }
+
+    /// `None` unless this node carries the call, and it was answered. Only the call's gateway knows what its standbys hold.
+    fn protection(&self, id: &CallId) -> Option<wire::CallProtection> {
+        let is_active = self.plane.calls().get(id)?.state == CallState::Active;
+        let protection = self.replication.copies().protection_of(id);
+        is_active.then_some(wire::CallProtection {
+            standby_node_ids: protection.standbys,
+            has_other_region: protection.has_far_standby,
+        })
     }
 
     async fn explain_found(

@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use serde_json::Value;
 use tandem_model::ProjectId;
 use tandem_wire::admin::{
-    Call, CallTransfer, Conversation, DialAttempt, Impairment, QualitySample,
+    Call, CallProtection, CallTransfer, Conversation, DialAttempt, Impairment, QualitySample,
 };
 
 use super::quality::Quality;
@@ -113,6 +113,9 @@ fn facts(call: &Received<Call>) -> Value {
     if let Value::Object(fields) = &mut facts {
         fields.insert("ringing_at".to_owned(), to_json(&call.ring_time));
         fields.insert("q850_cause".to_owned(), q850_cause(call.q850_cause).into());
+        if let Some(protection) = &call.protection {
+            fields.insert("protection".to_owned(), standbys(protection).into());
+        }
         if call.project == ProjectId::DEFAULT.to_string() {
             fields.remove("project");
         }
@@ -121,6 +124,23 @@ fn facts(call: &Received<Call>) -> Value {
         }
     }
     facts
+}
+
+fn standbys(protection: &CallProtection) -> String {
+    let nodes: Vec<String> = protection
+        .standby_node_ids
+        .iter()
+        .map(u64::to_string)
+        .collect();
+    if nodes.is_empty() {
+        return "no standby holds this call".to_owned();
+    }
+    let caveat = if protection.has_other_region {
+        ""
+    } else {
+        " (none in another region)"
+    };
+    format!("held by standby {}{caveat}", nodes.join(" and "))
 }
 
 /// The cause with its name in ITU-T Q.850, table 1, if it is a common one. `None` while the call is live.
