@@ -373,6 +373,12 @@ impl InboundCall {
         }
     }
 
+    /// Whether the call is to end, and only waits for the ACK before its BYE.
+    #[must_use]
+    pub fn is_closing(&self) -> bool {
+        matches!(self.state, State::Closing(_))
+    }
+
     fn on_routed(&mut self, outcome: RouteOutcome) {
         self.is_routing = false;
         // An active call has been answered for the PIN of its rule.

@@ -47,6 +47,7 @@ mod peers;
 mod private_data;
 mod privileges;
 mod projects;
+mod protection;
 mod providers;
 mod receiver;
 mod recording_index;

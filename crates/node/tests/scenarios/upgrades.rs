@@ -147,8 +147,10 @@ fn caller_without_ringing_and_ack_gets_a_bye() {
     anna.expect_status(200);
     drop(node);
 
+    // No trunk has admitted this caller, so its address may be forged, and gets no re-INVITE.
     let _node = Node::serve(&config);
-    let bye = anna.expect("BYE", is_request(Method::Bye));
+    let bye = anna.expect("a request", Message::is_request);
+    assert_eq!(bye.method(), Method::Bye);
     assert!(reason(&bye).contains("node-lost"));
 }
 

@@ -157,8 +157,8 @@ impl LiveCall {
             self.peer
                 .identify_phone(self.side.dialog(), &self.info, None, cx.services);
             // The saved copy still shows the call as ringing, so a node that took over now would end it.
-            if self.failover.is_saved_as_ringing() && !save::save_now(self, cx) {
-                save::save_unconfirmed_answer(&self.id, &self.side, cx.services);
+            if self.failover.is_saved_as_ringing() {
+                save::save_answer(self, cx);
             }
         }
         self.save_soon(cx.failover, cx.services, cx.now);

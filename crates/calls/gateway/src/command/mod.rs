@@ -250,7 +250,7 @@ pub(crate) enum Order {
     /// The calls that another node now continues, which this one must drop, and the end of its new lease.
     Fence(Vec<CallId>, Instant),
     /// End a call that was ringing when its process failed.
-    EndRinging(Box<RingingCall>),
+    EndRinging(Box<RingingCall>, Approach),
     /// Hang up the caller of a lost call that was sent 200, and whose ACK had not come.
     HangUpUnconfirmed(CallId, Box<PendingInvite>),
     HandOver(HandOverOrder),
@@ -272,6 +272,8 @@ pub(crate) enum Restoration {
         outage: Duration,
         approach: Approach,
         take_overs: u32,
+        /// Present if the call's answer has no ACK: the call as it is ended if its caller does not follow.
+        unconfirmed: Option<Box<RingingCall>>,
     },
     /// A running gateway offers it.
     HandOver(oneshot::Sender<OfferOutcome>),
@@ -285,6 +287,19 @@ impl Restoration {
     /// Whether the call is over, and is only rebuilt to send its BYE.
     pub(crate) fn is_lost(&self) -> bool {
         matches!(self, Self::Lost { .. } | Self::Reported)
+    }
+
+    /// Takes out the ringing call, if the answer has no ACK.
+    pub(crate) fn take_unconfirmed(&mut self) -> Option<(RingingCall, Approach)> {
+        let Self::TakeOver {
+            unconfirmed,
+            approach,
+            ..
+        } = self
+        else {
+            return None;
+        };
+        Some((*unconfirmed.take()?, *approach))
     }
 
     /// How long no process has carried the call; `None` if this gateway has no loss to report.

@@ -47,26 +47,7 @@ impl Resumer {
     }
 
     /// Ends a ringing call of another process, from the call's floating address if this node has that.
-    fn inherit_ringing(&self, call: RingingCall, approach: Approach, take_overs: u32) {
-        let copies = self.services.replication.copies();
-        match approach {
-            Approach::Reinvite | Approach::ProbeFirst => {}
-            // The primary cannot answer the call without its address, so the caller need not wait for it.
-            Approach::AtAddress {
-                is_shared: false, ..
-            } => copies.confirm(&call.record.id),
-            // If the call is given back, it is not tried at the address again.
-            Approach::AtAddress {
-                is_shared: true, ..
-            } => copies.note_refusal(&call.record.id),
-        }
-        self.end_ringing(call, take_overs);
-    }
-
-    fn end_ringing(&self, mut call: RingingCall, take_overs: u32) {
-        for invite in &mut call.invites {
-            skip_take_overs(invite, take_overs);
-        }
+    fn end_ringing(&self, call: RingingCall, approach: Approach) {
         let record = call.record.clone();
         let request = call.request.clone();
         // The caller's ACK goes to the thread of our tag. Responses with the branch of another process go to the first.
@@ -74,7 +55,7 @@ impl Resumer {
             None => Some(self.command_sender.to_thread_of(record.id.as_str())),
             Some(_) => self.command_sender.to_each().next(),
         };
-        if !thread.is_some_and(|thread| Order::EndRinging(Box::new(call)).post(&thread)) {
+        if !thread.is_some_and(|thread| Order::EndRinging(Box::new(call), approach).post(&thread)) {
             let id = record.id.clone();
             abandon(
                 &self.services,
@@ -149,10 +130,24 @@ impl Resume for Resumer {
             Approach::AtAddress { ip, .. } => Some(ip),
             Approach::Reinvite | Approach::ProbeFirst => None,
         };
-        if let Some(call) = from_wire::ringing(&id, state.clone(), clock, source, &self.locals) {
-            return self.inherit_ringing(call, approach, take_overs);
+        let saved = from_wire::call(&id, state.clone(), clock);
+        let mut unconfirmed = None;
+        if let Some(mut call) = from_wire::ringing(&id, state, clock, source, &self.locals) {
+            // The BYE follows the re-INVITEs of this attempt, if it makes any.
+            let epochs = take_overs.saturating_add(saved.is_some().into());
+            for invite in &mut call.invites {
+                skip_take_overs(invite, epochs);
+            }
+            let is_in_reach = |saved: &SavedCall| {
+                saved.flow_to_peer(source, &self.locals).is_some()
+                    && (source.is_some() || saved.can_leave(floating_ip, &self.locals))
+            };
+            if !saved.as_ref().is_some_and(is_in_reach) {
+                return self.end_ringing(call, approach);
+            }
+            unconfirmed = Some(Box::new(call));
         }
-        let Some(saved) = from_wire::call(&id, state, clock) else {
+        let Some(saved) = saved else {
             tracing::error!(call = %id, "the copy of a call cannot be read: upgrade this node");
             return abandon(&self.services, &id, None, None, outage);
         };
@@ -175,6 +170,7 @@ impl Resume for Resumer {
             outage,
             approach,
             take_overs,
+            unconfirmed,
         };
         if !self.restore(saved, source, take_overs, restoration) {
             abandon(&self.services, &id, Some(record), request.as_ref(), outage);

@@ -47,6 +47,9 @@ pub(crate) fn call(id: &CallId, state: Bytes, clock: Option<AnchoredClock>) -> O
     let restrictions = participant.map(|participant| participant.restrictions.clone());
     let restrictions = decode_restrictions(restrictions.unwrap_or_default())?;
     let entry = optional(call.participant.take(), entry)?;
+    if let Some((ringing, record)) = call.ringing.take().zip(call.record.as_mut()) {
+        record.answered_unix_nanos = ringing.answered_unix_nanos;
+    }
     let record = CallRecord {
         room: entry.as_ref().map(|entry| entry.room.clone()),
         identity: entry.as_ref().map(|entry| entry.identity.clone()),
@@ -128,7 +131,7 @@ fn script(saved: wire::SavedScript) -> Option<SavedScript> {
     })
 }
 
-/// `None` also for the copy of an answered call. An INVITE is left out if `locals` has no flow to its peer.
+/// `None` also for the copy of an established call. An INVITE is left out if `locals` has no flow to its peer.
 pub(crate) fn ringing(
     id: &CallId,
     state: Bytes,

@@ -96,7 +96,6 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         residency: residency.names(),
         from_account,
         to_account,
-        ringing: None,
         script: script.map(|script| wire::SavedScript {
             twiml: tandem_twiml::write_saved(&script.verbs),
             owner: script.owner.map(|owner| owner.encode()),
@@ -124,6 +123,7 @@ pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<Strin
         transport: parties.transport.to_owned(),
         peer: parties.source.to_string(),
         invites: invites.collect(),
+        answered_unix_nanos: None,
     };
     let place = call
         .record
@@ -149,6 +149,18 @@ pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<Strin
         ..wire::SavedCall::default()
     };
     message.encode_to_vec().into()
+}
+
+/// Encodes a call whose answer has no ACK, together with its encoded state as a [`ringing`] one. Another process tries to
+/// continue it, and otherwise ends it as a call that was never answered.
+pub(crate) fn unconfirmed(mut whole: SavedCall, ringing: Bytes) -> Option<Bytes> {
+    let answered = whole.record.times.answered.take();
+    let ringing = wire::SavedRinging {
+        answered_unix_nanos: answered.map(|at| at.unix_nanos),
+        ..wire::SavedCall::decode(ringing).ok()?.ringing?
+    };
+    whole.parts.ringing = Some(ringing);
+    Some(call(whole))
 }
 
 /// Adds the dialog of our answer to the encoded state of a ringing caller. `None` for any other state.

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use tandem_failover_io::{CallCopies, End, Saved};
 use tandem_model::CallId;
+use tandem_sip_proto::PendingInvite;
 
 use crate::slot::Slot;
 
@@ -18,7 +19,12 @@ const SAVE_DELAY: Duration = Duration::from_millis(20);
 #[derive(Default)]
 pub(super) struct CopyState {
     exists: bool,
+    /// Whether the call was not established when it was saved.
     shows_ringing: bool,
+    /// Whether another process would try to continue the call.
+    is_continuable: bool,
+    /// The caller's INVITE until the call is established, because the endpoint forgets it with its 200.
+    invite: Option<Box<PendingInvite>>,
     /// Whether the call has got other regions since it was saved.
     has_former_residency: bool,
     /// Whether the call is in the [`SaveQueue`].
@@ -53,6 +59,19 @@ impl CopyState {
         self.shows_ringing
     }
 
+    /// Whether the copy has the whole call, although its answer has no ACK.
+    pub(super) fn shows_unconfirmed_call(&self) -> bool {
+        self.shows_ringing && self.is_continuable
+    }
+
+    pub(super) fn invite(&self) -> Option<&PendingInvite> {
+        self.invite.as_deref()
+    }
+
+    pub(super) fn keep_invite(&mut self, invite: PendingInvite) {
+        self.invite = Some(Box::new(invite));
+    }
+
     pub(super) fn is_reported_elsewhere(&self) -> bool {
         self.is_reported_elsewhere
     }
@@ -70,6 +89,8 @@ impl CopyState {
         copies: &CallCopies,
     ) {
         self.shows_ringing = is_ringing;
+        self.is_continuable = !saved.is_ringing;
+        self.invite.take_if(|_| !is_ringing);
         self.exists = true;
         self.has_former_residency = false;
         copies.save(call, saved);

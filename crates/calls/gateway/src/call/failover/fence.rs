@@ -114,15 +114,21 @@ fn drop_fenced(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     drop_call(call, ReasonCode::TakenOver, cx);
 }
 
-/// Drops a caller that another node could only end. Its callees, its agents and its bots must not wait for its return.
+/// Drops a caller whose call was not established. If another node could only end it, its callees, its agents and its bots must
+/// not wait for its return.
 fn drop_unanswered(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    tracing::debug!(call = %call.id, "another node has ended a call that was not established");
+    tracing::debug!(call = %call.id, "another node has a call that was not established");
     instruments::failover_call("fenced");
     // A retransmission of the 200 could still reach the caller, who has another call by now.
     if let Some(invite) = call.side.received_invite().filter(|_| call.is_answered()) {
         cx.endpoint.abandon(invite);
     }
-    drop_call(call, ReasonCode::NodeLost, cx);
+    let reason = if call.failover.copy.shows_unconfirmed_call() {
+        ReasonCode::TakenOver
+    } else {
+        ReasonCode::NodeLost
+    };
+    drop_call(call, reason, cx);
 }
 
 /// Follows a room to its new node, but only after the other nodes have said that they have not taken the call over.

@@ -55,7 +55,10 @@ pub(super) fn handle_probe(call: &mut LiveCall, response: &Message, cx: &mut Cal
     if response.status() == 481 {
         // The former primary may have ended the call and reported that, so the usual failover decides.
         cx.services.replication.copies().note_refusal(&call.id);
-        return fence::give_back(call, cx);
+        if !resume::end_unconfirmed(call, cx) {
+            fence::give_back(call, cx);
+        }
+        return;
     }
     let received = response.top_via().ok().and_then(|via| via.received());
     let check = call.failover.address_check();

@@ -602,7 +602,7 @@ pub(crate) fn handle_order(order: FailoverOrder, cx: &mut CallContext<'_>) {
             // The request may have timed out.
             let _ = requester.send(save::save_change(&id, change, cx));
         }
-        Order::EndRinging(call) => unanswered::inherit(*call, cx),
+        Order::EndRinging(call, approach) => unanswered::inherit(*call, approach, cx),
         Order::HangUpUnconfirmed(id, invite) => unanswered::hang_up_unconfirmed(&id, *invite, cx),
         Order::HandOver(order) => hand_over::handle_order(order, cx),
         Order::Advise(id, advice) => {

@@ -20,6 +20,7 @@ use super::audio::PeerMedia;
 use super::copy::CopyState;
 use super::in_place::InPlace;
 use super::resume::TakeOver;
+use super::unanswered::Unconfirmed;
 use super::{CallFailover, arrival, fence, floating, resume};
 use crate::call::media::{CallMedia, trace};
 use crate::call::outbound::Outbound;
@@ -62,7 +63,12 @@ pub(super) fn restore(
     );
 }
 
-fn rebuild(mut saved: SavedCall, flow: Flow, restoration: Restoration, cx: &mut CallContext<'_>) {
+fn rebuild(
+    mut saved: SavedCall,
+    flow: Flow,
+    mut restoration: Restoration,
+    cx: &mut CallContext<'_>,
+) {
     let id = saved.record.id.clone();
     let is_lost = restoration.is_lost();
     cx.with_call_by_id(&id, |stale, cx| {
@@ -75,6 +81,13 @@ fn rebuild(mut saved: SavedCall, flow: Flow, restoration: Restoration, cx: &mut 
     });
     fail_point("restore", &id);
     let outage = restoration.outage();
+    let mut unconfirmed = None;
+    if let Some((ringing, approach)) = restoration.take_unconfirmed() {
+        unconfirmed = Unconfirmed::begin(ringing, approach, cx);
+        if unconfirmed.is_none() {
+            return;
+        }
+    }
     // First, because the check changes the saved dialog.
     let mut address_check = address_check(&mut saved, flow, &restoration, cx.now);
     let Some(side) = restore_side(&mut saved, flow, cx) else {
@@ -108,7 +121,7 @@ fn rebuild(mut saved: SavedCall, flow: Flow, restoration: Restoration, cx: &mut 
 
     let attempts = attempts(&saved, flow, &restoration, is_contested, cx.now);
     let last_carried = last_carried(&saved.record, outage.unwrap_or_default());
-    let take_over = TakeOver::new(&saved, attempts, address_check, last_carried);
+    let take_over = TakeOver::new(&saved, attempts, address_check, unconfirmed, last_carried);
     // The failover protocol keeps no copy of a lost call.
     let copy = if is_lost {
         CopyState::default()

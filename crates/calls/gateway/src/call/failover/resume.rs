@@ -20,6 +20,7 @@ use super::address_check::AddressCheck;
 use super::audio::{Move, reinvite};
 use super::fence;
 use super::reconnect::{Found, PhoneSearch};
+use super::unanswered::Unconfirmed;
 use crate::call::media::{CallMedia, probe};
 use crate::call::ringing::bridge;
 use crate::call::session_timer::SessionRefresh;
@@ -32,6 +33,8 @@ pub(super) struct TakeOver {
     attempts: Resumption,
     /// Present while a call at a floating address waits for a sign of its peer. The attempts wait too.
     address_check: Option<AddressCheck>,
+    /// Present if the former primary has not got the ACK for its answer.
+    unconfirmed: Option<Unconfirmed>,
     search: PhoneSearch,
     session: SavedSession,
     session_expires: Option<String>,
@@ -48,11 +51,13 @@ impl TakeOver {
         saved: &SavedCall,
         attempts: Resumption,
         address_check: Option<AddressCheck>,
+        unconfirmed: Option<Unconfirmed>,
         last_carried: Timestamp,
     ) -> Self {
         Self {
             attempts,
             address_check,
+            unconfirmed,
             search: PhoneSearch::default(),
             session: saved.session.clone(),
             session_expires: saved.parts.session_expires.clone(),
@@ -207,6 +212,9 @@ fn give_up(
     cx: &mut CallContext<'_>,
 ) {
     tracing::debug!(call = %call.id, has_dialog, "a take-over has failed");
+    if end_unconfirmed(call, cx) {
+        return;
+    }
     instruments::failover_call("failed");
     call.requests.withdraw_invite(cx.endpoint);
     // Wherever the call is, it is over. Its other party need not wait until some node reports that.
@@ -218,6 +226,20 @@ fn give_up(
         return fence::give_back(call, cx);
     }
     end_lost(call, has_dialog, last_carried, cx);
+}
+
+/// Treats a call as a ringing one if its caller has confirmed neither its answer nor this process, so that it is not billed.
+/// Returns `false` for any other call.
+pub(super) fn end_unconfirmed(call: &mut LiveCall, cx: &mut CallContext<'_>) -> bool {
+    let take_over = call.failover.take_over.as_mut();
+    let Some(unconfirmed) = take_over.and_then(|take_over| take_over.unconfirmed.take()) else {
+        return false;
+    };
+    call.requests.withdraw_invite(cx.endpoint);
+    call.failover.copy.disown();
+    fence::drop_call(call, ReasonCode::TakenOver, cx);
+    unconfirmed.end(cx);
+    true
 }
 
 /// Ends a call on request. A call that is being taken over may still belong to its former primary, so it ends only once

@@ -1,10 +1,11 @@
 //! Saves calls, so that another process can continue or end them.
 //!
 //! The whole state of an answered call is saved, and of a ringing one only as much as
-//! is needed to end it. `tandem-failover-io` keeps it as the call's *copy*. Changes are normally collected for a
+//! is needed to end it. Between the 200 and its ACK, the copy has both. `tandem-failover-io` keeps it as the call's *copy*. Changes are normally collected for a
 //! moment and saved by `save_due`; `save_now` does not wait.
 
 use bytes::Bytes;
+use tandem_call::Call;
 use tandem_call_log::CallState;
 use tandem_failover_io::{FloatingPort, PortState, Saved};
 use tandem_model::CallId;
@@ -38,11 +39,27 @@ pub(super) fn may_have_news(call: &LiveCall) -> bool {
         return false;
     }
     if call.is_answered() {
-        // Until the ACK, an earlier copy is the better one: it still has the INVITE, or the dialog that is being replaced.
-        return is_established(&call.state_machine, &call.media) || !call.failover.copy.exists();
+        // Until the ACK, an earlier copy is the better one if it has the dialog that is being replaced.
+        return is_established(&call.state_machine, &call.media)
+            || !call.failover.copy.exists()
+            || is_protected_before_ack(call);
     }
     // A received INVITE never changes. Ours does, with each challenge, target and early dialog.
     matches!(call.side, Side::Outbound(_)) || !call.failover.copy.has_residency()
+}
+
+/// Whether another process may send a re-INVITE to a caller that has not confirmed its answer. Any other caller's address may
+/// be forged, and its victim would get that request.
+fn is_protected_before_ack(call: &LiveCall) -> bool {
+    let copy = &call.failover.copy;
+    let is_first_answer =
+        matches!(call.side, Side::Inbound(_)) && (copy.shows_ringing() || !copy.exists());
+    is_first_answer && (call.peer.flow().transport.is_reliable() || call.profile().is_admitted())
+}
+
+/// Whether the call only waits for the ACK before its BYE.
+fn is_closing(call: &LiveCall) -> bool {
+    matches!(&call.state_machine, Call::Inbound(inbound) if inbound.is_closing())
 }
 
 /// Saves the calls whose changes are old enough.
@@ -79,11 +96,12 @@ fn outcome_of_ended(id: &CallId, cx: &CallContext<'_>) -> SaveOutcome {
 
 fn save_if_changed(call: &mut LiveCall, change: CallChange, cx: &CallContext<'_>) -> SaveOutcome {
     // No process continues such a call, and its first copy after the answer has every change.
-    if !call.is_answered() || call.media.trust() == Trust::Unconfirmed {
+    let is_unconfirmed = call.media.trust() == Trust::Unconfirmed;
+    if !call.is_answered() || (is_unconfirmed && !is_protected_before_ack(call)) {
         return SaveOutcome::Needless;
     }
     let has_change = match change {
-        CallChange::End => false,
+        CallChange::End => is_unconfirmed && is_closing(call),
         CallChange::Facts => true,
         CallChange::Participant(version) => {
             let participant = call.participant.saved(cx.services);
@@ -102,7 +120,6 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
     if !may_have_news(call) {
         return false;
     }
-    // Without the ACK the source may be forged, and must not get a re-INVITE.
     let is_ringing = !is_established(&call.state_machine, &call.media);
     let floating_port = floating_port(
         &call.media,
@@ -111,12 +128,16 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
         cx.config,
     );
     let state = if is_ringing {
-        ringing_state(call.profile(), cx.endpoint, cx.node())
+        unconfirmed_state(call, cx)
     } else {
-        call.save(cx.node(), cx.now).map(to_wire::call)
+        call.save(cx.node(), cx.now)
+            .map(to_wire::call)
+            .map(State::Whole)
     };
-    let Some(state) = state else {
-        return false;
+    let (state, is_continuable) = match state {
+        Some(State::Whole(state)) => (state, true),
+        Some(State::Ringing(state)) => (state, false),
+        None => return false,
     };
 
     // The outline is all that a node outside the call's regions may keep: enough to report the call's end.
@@ -133,15 +154,54 @@ pub(in crate::call) fn save_now(call: &mut LiveCall, cx: &CallContext<'_>) -> bo
         outline,
         floating_port,
         clock: Some(call.parts.details.clock()),
+        is_ringing: !is_continuable,
     };
     let copies = cx.services.replication.copies();
     call.failover.copy.save(&call.id, saved, is_ringing, copies);
     true
 }
 
+/// The encoded state of a call.
+enum State {
+    /// Enough to continue the call.
+    Whole(Bytes),
+    /// Only enough to end it.
+    Ringing(Bytes),
+}
+
+/// The state of a call that rings, or whose answer has no ACK.
+fn unconfirmed_state(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<State> {
+    let received = call.side.received_invite();
+    if let Some(invite) = received.and_then(|tx| cx.endpoint.received_invite(tx)) {
+        call.failover.copy.keep_invite(invite);
+    }
+    let invite = call.failover.copy.invite().cloned();
+    let ringing = ringing_state(call.profile(), invite, cx.endpoint, cx.node())?;
+    if call.is_answered()
+        && is_protected_before_ack(call)
+        && !is_closing(call)
+        && let Some(mut whole) = call.save(cx.node(), cx.now)
+    {
+        if call.profile().is_admitted() {
+            whole.trust = Trust::Admitted;
+        }
+        return to_wire::unconfirmed(whole, ringing).map(State::Whole);
+    }
+    Some(State::Ringing(ringing))
+}
+
+/// Updates the copy of an answered call that was saved before it was established.
+pub(in crate::call) fn save_answer(call: &mut LiveCall, cx: &CallContext<'_>) {
+    // The ACK usually comes before the next regular save, which spares most calls a whole copy in between.
+    let is_saved = is_established(&call.state_machine, &call.media) && save_now(call, cx);
+    if !is_saved && !call.failover.copy.shows_unconfirmed_call() {
+        save_dialog(&call.id, &call.side, cx.services);
+    }
+}
+
 /// Adds the dialog to the copy of a ringing caller that has been sent 200. If this process fails before the ACK, the caller
 /// then gets a BYE: it would ignore the 503, and stay in a silent call.
-pub(in crate::call) fn save_unconfirmed_answer(id: &CallId, side: &Side, services: &Services) {
+fn save_dialog(id: &CallId, side: &Side, services: &Services) {
     let copies = services.replication.copies();
     if let Side::Inbound(inbound) = side
         && let Some(saved) = copies.saved(id)
@@ -174,25 +234,28 @@ fn floating_port(
     })
 }
 
-/// `None` if the call has no record.
-fn ringing_state(call: CallProfile<'_>, endpoint: &Endpoint, node: LocalNode<'_>) -> Option<Bytes> {
+/// `received` is the INVITE of an inbound call, if that was saved before its 200. `None` if the call has no record.
+fn ringing_state(
+    call: CallProfile<'_>,
+    received: Option<PendingInvite>,
+    endpoint: &Endpoint,
+    node: LocalNode<'_>,
+) -> Option<Bytes> {
     let mut record = node.services.plane.calls().get(call.id)?;
     // An answer that the caller has not confirmed must not be billed.
     record.times.answered = None;
     let (ringing, caller_host) = match call.side {
         Side::Inbound(inbound) => {
-            // The endpoint forgets an INVITE with its 200. Without a head, the caller gets a BYE and no 503.
-            let answered = || {
-                call.is_answered.then(|| PendingInvite {
+            let mut invite = received;
+            if call.is_answered {
+                // Without a head, the caller gets a BYE and no 503.
+                let headless = PendingInvite {
                     head: Bytes::new(),
                     flow: call.flow,
-                    early: vec![inbound.dialog.save()],
-                })
-            };
-            let invite = inbound
-                .invite
-                .and_then(|tx| endpoint.received_invite(tx))
-                .or_else(answered);
+                    early: Vec::new(),
+                };
+                invite.get_or_insert(headless).early = vec![inbound.dialog.save()];
+            }
             let ringing = RingingCall {
                 record,
                 request: None,

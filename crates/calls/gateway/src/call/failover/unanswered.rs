@@ -4,6 +4,9 @@
 //! which its carrier tries another gateway (RFC 3263 §4.3), and BYE if it was sent an answer that it has not confirmed.
 //! A callee gets CANCEL, and ACK and BYE in case it has answered.
 //!
+//! A caller that was sent 200, and cannot be forged, is [`Unconfirmed`]. It gets the 503, which it ignores if it has the 200
+//! (RFC 6026 §7.2), and then a re-INVITE like any other call. It ends here only if it does not accept that.
+//!
 //! If the process is only silent, it may return. Its calls then wait a few seconds, and are given back if it does.
 //!
 //! A caller that has got no response repeats its INVITE, and a floating address may lead that to this gateway. It becomes a
@@ -13,7 +16,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_failover_io::End;
+use tandem_failover_io::{Approach, End};
 use tandem_model::{CallId, ReasonCode, attribute};
 use tandem_sip_proto::{ClientTx, PendingInvite, Reply};
 use tandem_telemetry::instruments;
@@ -58,8 +61,50 @@ impl Unanswered {
     }
 }
 
+/// A call whose answer has no ACK, while this process tries to continue it.
+pub(super) struct Unconfirmed {
+    call: RingingCall,
+    approach: Approach,
+}
+
+impl Unconfirmed {
+    /// Refuses the caller's INVITE, so that a caller that has missed the 200 has no dialog in which it could accept a
+    /// re-INVITE. `None` if the caller has begun a new call here, and this one is ended.
+    pub(super) fn begin(
+        call: RingingCall,
+        approach: Approach,
+        cx: &mut CallContext<'_>,
+    ) -> Option<Self> {
+        if is_repeated(&call, cx.shared) {
+            inherit(call, approach, cx);
+            return None;
+        }
+        for invite in &call.invites {
+            refuse(&call.record.id, invite, cx);
+        }
+        Some(Self { call, approach })
+    }
+
+    /// Ends the call as one that was never answered.
+    pub(super) fn end(self, cx: &mut CallContext<'_>) {
+        inherit(self.call, self.approach, cx);
+    }
+}
+
 /// Ends a call now, or later if its process may return.
-pub(super) fn inherit(call: RingingCall, cx: &mut CallContext<'_>) {
+pub(super) fn inherit(call: RingingCall, approach: Approach, cx: &mut CallContext<'_>) {
+    let copies = cx.services.replication.copies();
+    match approach {
+        Approach::Reinvite | Approach::ProbeFirst => {}
+        // The primary cannot answer the call without its address, so the caller need not wait for it.
+        Approach::AtAddress {
+            is_shared: false, ..
+        } => copies.confirm(&call.record.id),
+        // If the call is given back, it is not tried at the address again.
+        Approach::AtAddress {
+            is_shared: true, ..
+        } => copies.note_refusal(&call.record.id),
+    }
     end_or_wait(call, cx.now + SILENCE_DELAY, cx);
 }
 
@@ -150,10 +195,7 @@ fn end(call: RingingCall, cx: &mut CallContext<'_>) {
     let reason = headers::reason(status, ReasonCode::NodeLost);
     for invite in invites {
         let Some(request) = &request else {
-            // Without `Retry-After`, which would keep the carrier from sending other calls (RFC 3261 §21.5.4).
-            let tag = services.tags().of(id.as_str());
-            let refusal = Reply::new(status).to_tag(&tag).header("Reason", &reason);
-            cx.endpoint.refuse_inherited(&invite, &refusal, cx.now);
+            refuse(&id, &invite, cx);
             if is_over {
                 hang_up_unconfirmed(&id, invite, cx);
             }
@@ -185,6 +227,14 @@ fn end(call: RingingCall, cx: &mut CallContext<'_>) {
         count_attempt(record);
         report_loss(record, request.as_ref(), services);
     });
+}
+
+/// Without `Retry-After`, which would keep the carrier from sending other calls (RFC 3261 §21.5.4).
+fn refuse(id: &CallId, invite: &PendingInvite, cx: &mut CallContext<'_>) {
+    let tag = cx.services.tags().of(id.as_str());
+    let reason = headers::reason(503, ReasonCode::NodeLost);
+    let refusal = Reply::new(503).to_tag(&tag).header("Reason", &reason);
+    cx.endpoint.refuse_inherited(invite, &refusal, cx.now);
 }
 
 /// Sends a BYE if the caller was sent 200. One that has received it ignores a 503 (RFC 6026 §7.2).

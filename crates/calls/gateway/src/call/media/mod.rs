@@ -128,8 +128,11 @@ impl CallMedia {
         Self::new(project, session, reservation, local, saved.trust)
     }
 
-    /// `None` without an agreed stream.
+    /// `None` without an agreed stream, unless the ACK is to bring the answer to our offer.
     pub(super) fn save(&self) -> Option<SavedSession> {
+        if self.trust == Trust::Unconfirmed {
+            return self.session.save_with_offer(self.local);
+        }
         self.session.save(self.local)
     }
 

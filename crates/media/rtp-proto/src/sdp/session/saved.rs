@@ -60,7 +60,21 @@ impl Session {
             direction: self.own_direction(),
             level_extension: None,
         };
-        Some(SavedSession {
+        Some(self.save_as(local, &audio))
+    }
+
+    /// Like [`Self::save`], and without an agreement it saves our pending offer. A peer that has got that in a 200 has agreed
+    /// on a stream, although its ACK has not arrived.
+    #[must_use]
+    pub fn save_with_offer(&self, local: SocketAddr) -> Option<SavedSession> {
+        match (&self.agreed, &self.exchange) {
+            (None, Exchange::Offered(audio)) => Some(self.save_as(local, audio)),
+            _ => self.save(local),
+        }
+    }
+
+    fn save_as(&self, local: SocketAddr, audio: &Audio) -> SavedSession {
+        SavedSession {
             policy: self.policy.clone(),
             seed: self.seed.clone(),
             origin: self.origin.unwrap_or(local.ip()),
@@ -70,7 +84,7 @@ impl Session {
                 local,
                 &self.sections,
                 self.audio_index,
-                &audio,
+                audio,
                 &self.policy,
                 self.webrtc.as_deref(),
             ),
@@ -79,7 +93,7 @@ impl Session {
                 Some(_) => String::new(),
             },
             dtls_keys: self.webrtc().and_then(|webrtc| webrtc.keys.clone()),
-        })
+        }
     }
 }
 
