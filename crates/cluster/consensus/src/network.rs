@@ -4,7 +4,7 @@
 //! `Connection`. The *pace* (`Pace`) is the factor by which timeouts grow when the voters are far apart. The round
 //! trips of heartbeats to voters are measured here to choose it.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ use openraft::raft::{
 };
 use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
 use prost::Message as _;
-use tandem_tasks::lock;
+use tandem_tasks::{lock, take_fail_point};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
@@ -31,6 +31,7 @@ use crate::member::Member;
 use crate::pace::Pace;
 use crate::peers::{Hello, Peer, PeerError, Purpose, SCHEMA, Transport, wire};
 use crate::raft_codec;
+use crate::revocable::revocable;
 use crate::snapshot::SnapshotFile;
 use crate::tie_break::TieBreak;
 use crate::transfer::Outgoing;
@@ -67,6 +68,8 @@ pub(crate) struct Network {
     pace: Arc<Pace>,
     tie_break: Arc<TieBreak>,
     interruptions: watch::Sender<()>,
+    /// The members that the last call of [`Self::restart_replication`] has named.
+    stalled: watch::Sender<BTreeSet<RaftId>>,
     /// Contains the members' current addresses, as openraft's tasks only know the address from their start. Set once
     /// Raft exists.
     metrics: Arc<OnceLock<Metrics>>,
@@ -89,6 +92,7 @@ impl Network {
             pace,
             tie_break: Arc::default(),
             interruptions: watch::Sender::new(()),
+            stalled: watch::Sender::default(),
             metrics: Arc::default(),
         }
     }
@@ -100,6 +104,39 @@ impl Network {
     /// Fails all open streams of entries. Raft then decides anew whether a member gets entries or a snapshot.
     pub(crate) fn interrupt_replication(&self) {
         self.interruptions.send_replace(());
+    }
+
+    /// Fails the streams of entries to these members, so that Raft opens new ones. A stream that waits for an answer
+    /// goes on, because its link may only be slow, and the request has its own timeout. So does a snapshot.
+    pub(crate) fn restart_replication(&self, members: BTreeSet<RaftId>) {
+        self.stalled.send_replace(members);
+    }
+
+    /// Resolves when the stream of entries to `target` must end. Earlier requests for that do not count.
+    fn interruption(
+        &self,
+        target: RaftId,
+        pending: PendingRequests,
+    ) -> impl Future<Output = PeerError> + use<> {
+        let mut purges = self.interruptions.subscribe();
+        let mut stalled = self.stalled.subscribe();
+        async move {
+            loop {
+                tokio::select! {
+                    _ = purges.changed() => {
+                        return PeerError::Failed("the log is being purged".to_owned());
+                    }
+                    Ok(()) = stalled.changed() => {}
+                }
+                if stalled.borrow_and_update().contains(&target) && pending.lock().is_empty() {
+                    tracing::warn!(
+                        node = target.node,
+                        "a member is behind and gets no entries: its replication starts again"
+                    );
+                    return PeerError::Failed("the replication has stalled".to_owned());
+                }
+            }
+        }
     }
 
     pub(crate) fn follow_members(&self, metrics: Metrics) {
@@ -196,18 +233,30 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                     request.entries.is_empty() && request.prev_log_id < request.leader_commit;
                 std::future::ready((!std::mem::replace(is_over, is_stuck)).then_some(request))
             });
-            let interruptions = self.network.interruptions.subscribe();
-            let opened = append(
-                self.peer(self.purpose),
-                Arc::clone(&self.network.pace),
-                input,
-            )
-            .await;
-            if opened.is_err() {
-                // openraft applies its backoff only while `input` is read, and would try again at once.
-                sleep(RETRIES[RETRIES.len() - 1]).await;
+            let node = self.target.node;
+            let input = input.then(move |request| async move {
+                if !request.entries.is_empty() && take_fail_point("freeze-entries", node) {
+                    std::future::pending::<()>().await;
+                }
+                request
+            });
+            let (input, guard) = revocable(input.boxed());
+            let pending = PendingRequests::default();
+            let interruption = self.network.interruption(self.target, pending.clone());
+            let peer = self.peer(self.purpose);
+            match append(peer, Arc::clone(&self.network.pace), input, pending).await {
+                Ok(answers) => Ok(interruptible(answers, async move {
+                    // The requests end with the answers, before openraft opens the next stream.
+                    let _guard = guard;
+                    interruption.await
+                })),
+                Err(error) => {
+                    drop(guard);
+                    // openraft applies its backoff only while `input` is read, and would try again at once.
+                    sleep(RETRIES[RETRIES.len() - 1]).await;
+                    Err(error)
+                }
             }
-            Ok(interruptible(opened?, interruptions))
         })
     }
 
@@ -310,7 +359,9 @@ impl Connection {
             return self
                 .learner_heartbeats
                 .send(request.prev_log_id, async move {
-                    next_answer(&mut append(peer, pace, stream::iter([request])).await?).await
+                    let requests = stream::iter([request]);
+                    let pending = PendingRequests::default();
+                    next_answer(&mut append(peer, pace, requests, pending).await?).await
                 });
         }
         let mut measurement = Measurement {
@@ -389,7 +440,8 @@ impl HeartbeatStream {
         let generation = peer.generation();
         let (requests, mut later) = mpsc::channel(1);
         let later = stream::poll_fn(move |context| later.poll_recv(context));
-        let answers = append(peer, pace, stream::iter([first]).chain(later)).await?;
+        let all = stream::iter([first]).chain(later);
+        let answers = append(peer, pace, all, PendingRequests::default()).await?;
         Ok(Self {
             generation,
             requests,
@@ -424,13 +476,13 @@ impl Drop for Measurement<'_> {
     }
 }
 
-/// Opens a stream of requests to a peer.
+/// Opens a stream of requests to a peer, and keeps the unanswered ones in `pending`.
 async fn append(
     peer: Arc<dyn Peer>,
     pace: Arc<Pace>,
     requests: impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 'static,
+    pending: PendingRequests,
 ) -> Result<AppendAnswers<'static>, RPCError<TypeConfig>> {
-    let pending = PendingRequests::default();
     let sent = pending.clone();
     let requests = requests.map(move |request| {
         let request = raft_codec::append_to_wire(&request, &pace);
@@ -517,19 +569,16 @@ fn answers(
     answers.boxed()
 }
 
-/// Ends the answers with an error at the next interruption.
+/// Ends the answers with the error of `interruption`.
 fn interruptible(
     answers: AppendAnswers<'static>,
-    interruptions: watch::Receiver<()>,
+    interruption: impl Future<Output = PeerError> + Send + 'static,
 ) -> AppendAnswers<'static> {
-    stream::unfold(Some((answers, interruptions)), |state| async {
-        let (mut answers, mut interruptions) = state?;
+    stream::unfold(Some((answers, Box::pin(interruption))), |state| async {
+        let (mut answers, mut interruption) = state?;
         tokio::select! {
-            answer = answers.next() => Some((answer?, Some((answers, interruptions)))),
-            _ = interruptions.changed() => {
-                let error = PeerError::Failed("the log is being purged".to_owned());
-                Some((Err(rpc_error(&error)), None))
-            }
+            answer = answers.next() => Some((answer?, Some((answers, interruption)))),
+            error = &mut interruption => Some((Err(rpc_error(&error)), None)),
         }
     })
     .boxed()

@@ -7,6 +7,7 @@
 mod forward;
 mod membership;
 mod repair_plan;
+mod stalls;
 mod successor;
 mod supervisor;
 
@@ -30,6 +31,7 @@ use crate::codec;
 use crate::config::{ConsensusConfig, OpenError, Start};
 use crate::context::NodeContext;
 use crate::decider::{Decider, SUBMISSION_QUEUE, recorded};
+use crate::elections::log_elections;
 use crate::history::{EnvelopeReader, History};
 use crate::journal_error::{JournalError, check_envelope_is_kept, missing};
 use crate::journal_upkeep::JournalUpkeep;
@@ -187,6 +189,7 @@ impl Consensus {
         tasks.spawn("writer of the watermark", watermark.keep_synced());
         // These tasks concern other members, which a cluster of one does not have.
         if start == Start::Member {
+            tasks.spawn("log of elections", log_elections(Arc::clone(&context)));
             tasks.spawn("follower of regions", follow_regions(Arc::clone(&context)));
             tasks.spawn(
                 "hashes of the journal",

@@ -1,5 +1,6 @@
 //! The leader supervises the members: it compares their journals with its own, admits those with a new disk as
-//! learners, and hands over to the region that should lead, or to another voter if its own disk has stalled.
+//! learners, restarts a replication that has stalled, and hands over to the region that should lead, or to another voter
+//! if its own disk has stalled.
 //!
 //! In each *round*, the leader sends every member its last report and receives the member's description of itself
 //! (`describe.rs`). From the answers it makes the *findings* of the next report: whose journal differs, and who needs
@@ -13,6 +14,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use tokio::time::{Instant, sleep_until};
 
 use super::Consensus;
+use super::stalls::Stalls;
 use super::successor::{Candidate, choose_successor};
 use tandem_health::Check;
 
@@ -37,6 +39,7 @@ pub(crate) struct Supervisor {
     consensus: Consensus,
     /// For each voter that wants the lead, the number of rounds in a row in which it has wanted it.
     wanting_lead: BTreeMap<NodeId, u32>,
+    stalls: Stalls,
 }
 
 /// A member's answer in one round.
@@ -51,6 +54,7 @@ impl Supervisor {
         Self {
             consensus,
             wanting_lead: BTreeMap::new(),
+            stalls: Stalls::default(),
         }
     }
 
@@ -71,6 +75,7 @@ impl Supervisor {
                 continue;
             }
             self.wanting_lead.clear();
+            self.stalls = Stalls::default();
             if changes.changed().await.is_err() {
                 return;
             }
@@ -102,6 +107,7 @@ impl Supervisor {
             self.step_aside(&answers).await;
             return;
         }
+        self.restart_stalled(&answers);
         for answer in &answers {
             self.admit_new_disk(answer).await;
         }
@@ -139,6 +145,23 @@ impl Supervisor {
             rotated_key_checks: context.rotated_key_checks(),
             obstacle: status.write_obstacle.unwrap_or_default(),
             findings,
+        }
+    }
+
+    /// Restarts the replication to members that stay behind. openraft has no timer for that, and would wait for the next
+    /// change.
+    fn restart_stalled(&mut self, answers: &[Answer]) {
+        let status = self.consensus.status();
+        let behind = answers
+            .iter()
+            .filter(|answer| answer.candidate().is_some())
+            .filter_map(|answer| {
+                let matched = status.members.get(&answer.id.node)?.matched_index;
+                (matched < status.last_log_index).then_some((answer.id, matched))
+            });
+        let stalled = self.stalls.observe(behind, Instant::now());
+        if !stalled.is_empty() {
+            self.context().network.restart_replication(stalled);
         }
     }
 

@@ -7,6 +7,8 @@ mod cluster;
 mod cuts;
 mod disks;
 mod events;
+#[cfg(debug_assertions)]
+mod frozen_stream;
 mod restart;
 mod submit;
 #[path = "../support/mod.rs"]
