@@ -6,11 +6,13 @@
 
 mod change;
 mod disk;
+mod elections;
 mod faults;
 mod history;
 mod invariants;
 mod load;
 mod net;
+mod replication;
 mod schedule;
 mod simulation;
 mod slow_disks;
@@ -26,7 +28,7 @@ use std::time::Duration;
 use change::Change;
 use futures::future::BoxFuture;
 use history::{Recorder, RecordingObserver};
-use net::Layout;
+use net::{Event, Layout};
 use simulation::{Simulation, Stop};
 use tandem_consensus::{
     Consensus, ConsensusConfig, ConsensusOwner, Member, NoPeers, Profile, Retention, SimulatedDisk,
@@ -102,6 +104,7 @@ fn invariants_hold_under_random_faults() {
     let next = AtomicU64::new(first);
     let snapshots = AtomicUsize::new(0);
     let cuts = AtomicUsize::new(0);
+    let duplicates = AtomicUsize::new(0);
     let failed: Vec<u64> = thread::scope(|scope| {
         let workers: Vec<_> = (0..THREADS)
             .map(|_| {
@@ -116,6 +119,7 @@ fn invariants_hold_under_random_faults() {
                             Ok((statistics, _)) => {
                                 snapshots.fetch_add(statistics.snapshots, Ordering::Relaxed);
                                 cuts.fetch_add(statistics.cuts, Ordering::Relaxed);
+                                duplicates.fetch_add(statistics.duplicates, Ordering::Relaxed);
                                 println!("seed {seed}: {statistics:?}");
                             }
                             Err(_) => {
@@ -141,6 +145,10 @@ fn invariants_hold_under_random_faults() {
         count < SCHEDULES || cuts.into_inner() > 0,
         "no schedule compacted its history"
     );
+    assert!(
+        count < SCHEDULES || duplicates.into_inner() > 0,
+        "no schedule delivered a message twice"
+    );
 }
 
 #[test]
@@ -149,10 +157,14 @@ fn leader_that_reaches_one_follower_is_replaced() {
         let simulation = Simulation::new(1, Layout::OneRegion, Retention::default());
         simulation.create_cluster(5).await;
         let old = simulation.write_at_leader(0).await;
+        let bridge = if old == 1 { 2 } else { 1 };
+        let refusals = || simulation.net.count(Event::PreVoteRefused(bridge));
+        let before = refusals();
         faults::isolate_behind_bridge(&simulation, old);
         // The next leader may commit this write for the old one.
         simulation.write_at_leader(1).await;
         assert_ne!(simulation.write_at_leader(2).await, old);
+        assert!(refusals() > before, "the bridge never held up an election");
         simulation.stop_all().await;
     });
 }

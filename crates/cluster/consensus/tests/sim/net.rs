@@ -1,13 +1,16 @@
 //! A network in memory that delays, loses, duplicates and blocks messages, controlled by a seed.
+//!
+//! Every message arrives as the result of decoding its bytes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
 use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt, stream};
+use prost::Message;
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tandem_consensus::peers::{Hello, Peer, PeerError, Purpose, Replies, Reply, Transport, wire};
@@ -63,6 +66,19 @@ impl Layout {
     }
 }
 
+/// The events that the network counts, so that a test can check that its race has happened.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Event {
+    StreamOfEntries(NodeId),
+    SnapshotTransfer(NodeId),
+    /// The transport goes on reading a stream of entries whose answers the leader has given up.
+    AbandonedStreamRead,
+    /// A late copy of entries or of a request for a vote has arrived.
+    Duplicate,
+    /// A node has refused a pre-vote.
+    PreVoteRefused(NodeId),
+}
+
 /// The present faults of the network.
 #[derive(Clone)]
 pub(crate) struct Conditions {
@@ -70,6 +86,8 @@ pub(crate) struct Conditions {
     pub(crate) cut: BTreeSet<(NodeId, NodeId)>,
     /// Nodes that neither send nor receive. Their messages wait.
     pub(crate) paused: BTreeSet<NodeId>,
+    /// Nodes whose entries and snapshots wait for flow control. Heartbeats have their own connection, and pass.
+    pub(crate) congested: BTreeSet<NodeId>,
     pub(crate) delay_ms: u64,
     pub(crate) loss: f64,
     pub(crate) duplicates: f64,
@@ -80,6 +98,7 @@ impl Default for Conditions {
         Self {
             cut: BTreeSet::new(),
             paused: BTreeSet::new(),
+            congested: BTreeSet::new(),
             delay_ms: 3,
             loss: 0.0,
             duplicates: 0.0,
@@ -109,6 +128,7 @@ pub(crate) struct Net {
     running: Arc<Mutex<BTreeMap<NodeId, Running>>>,
     conditions: Arc<watch::Sender<Conditions>>,
     rng: Arc<Mutex<StdRng>>,
+    events: Arc<Mutex<BTreeMap<Event, usize>>>,
 }
 
 impl Net {
@@ -118,7 +138,26 @@ impl Net {
             running: Arc::default(),
             conditions: Arc::new(watch::Sender::new(Conditions::default())),
             rng: Arc::new(Mutex::new(StdRng::seed_from_u64(seed))),
+            events: Arc::default(),
         }
+    }
+
+    pub(crate) fn count(&self, event: Event) -> usize {
+        let events = self.events.lock().expect("not poisoned");
+        events.get(&event).copied().unwrap_or_default()
+    }
+
+    fn note(&self, event: Event) {
+        let mut events = self.events.lock().expect("not poisoned");
+        *events.entry(event).or_default() += 1;
+    }
+
+    async fn until_uncongested(&self, node: NodeId) {
+        let mut conditions = self.conditions.subscribe();
+        // This cannot fail, as `self` has the sender.
+        let _ = conditions
+            .wait_for(|now| !now.congested.contains(&node))
+            .await;
     }
 
     pub(crate) fn join(&self, node: NodeId, service: Service) {
@@ -184,14 +223,22 @@ impl Net {
     }
 }
 
+/// A message as its receiver decodes it.
+fn over_wire<M: Message + Default>(message: M) -> M {
+    M::decode(&*message.encode_to_vec()).expect("the receiver can decode it")
+}
+
 fn away() -> PeerError {
     PeerError::Unreachable("the message is lost".to_owned())
 }
 
 impl Transport for Net {
-    fn peer(&self, hello: Hello, _member: &Member, _lane: Purpose) -> Arc<dyn Peer> {
-        let net = self.clone();
-        Arc::new(Link { net, hello })
+    fn peer(&self, hello: Hello, _member: &Member, purpose: Purpose) -> Arc<dyn Peer> {
+        Arc::new(Link {
+            net: self.clone(),
+            hello,
+            purpose,
+        })
     }
 }
 
@@ -199,6 +246,7 @@ impl Transport for Net {
 struct Link {
     net: Net,
     hello: Hello,
+    purpose: Purpose,
 }
 
 impl Link {
@@ -222,7 +270,7 @@ impl Link {
     fn call<T, F>(&self, call: impl FnOnce(Arc<dyn Peer>) -> F + Send + 'static) -> Reply<T>
     where
         F: Future<Output = Result<T, PeerError>> + Send + 'static,
-        T: Send + 'static,
+        T: Message + Default + 'static,
     {
         let link = self.clone();
         Box::pin(async move {
@@ -232,13 +280,13 @@ impl Link {
                 () = life.ends() => return Err(away()),
             };
             link.deliver_reply().await?;
-            reply
+            reply.map(over_wire)
         })
     }
 
     /// Forwards replies until one is lost. If a request was lost, the stream ends with an error; if the node stopped,
     /// without one.
-    fn replies<T: Send + 'static>(
+    fn replies<T: Message + Default + 'static>(
         self,
         replies: Replies<T>,
         life: Life,
@@ -246,7 +294,7 @@ impl Link {
     ) -> Replies<T> {
         let deliveries = replies.map(move |reply| {
             let link = self.clone();
-            async move { link.deliver_reply().await.and(reply) }
+            async move { link.deliver_reply().await.and(reply.map(over_wire)) }
         });
         let end = stream::once(async move { broken.load(Ordering::Relaxed).then(|| Err(away())) });
         let replies = deliveries.buffered(PIPELINE).chain(end.filter_map(ready));
@@ -263,7 +311,7 @@ impl Link {
         requests: BoxStream<'static, wire::AppendRequest>,
         broken: Arc<AtomicBool>,
     ) -> BoxStream<'static, wire::AppendRequest> {
-        let deliveries = requests.map(move |request| {
+        let deliveries = requests.map(over_wire).map(move |request| {
             let probability = self.net.conditions.borrow().duplicates;
             if self.net.chance(probability) {
                 tokio::spawn(self.clone().duplicate_append(request.clone()));
@@ -285,11 +333,38 @@ impl Link {
         until_lost.boxed()
     }
 
+    /// Reads the next request only when flow control has let the last one pass, as HTTP/2 does. `answers` lives for as
+    /// long as the leader waits for them.
+    fn flow_controlled(
+        &self,
+        requests: BoxStream<'static, wire::AppendRequest>,
+        answers: Weak<()>,
+    ) -> BoxStream<'static, wire::AppendRequest> {
+        if self.purpose != Purpose::Log {
+            return requests;
+        }
+        self.net.note(Event::StreamOfEntries(self.hello.to));
+        let link = self.clone();
+        let passed = requests.then(move |request| {
+            let link = link.clone();
+            let answers = answers.clone();
+            async move {
+                link.net.until_uncongested(link.hello.to).await;
+                if answers.strong_count() == 0 {
+                    link.net.note(Event::AbandonedStreamRead);
+                }
+                request
+            }
+        });
+        passed.boxed()
+    }
+
     async fn duplicate_append(self, request: wire::AppendRequest) {
         sleep(Duration::from_millis(self.net.up_to(LATE_MS))).await;
         let Ok((peer, _)) = self.deliver_request().await else {
             return;
         };
+        self.net.note(Event::Duplicate);
         let requests = stream::iter([request]).boxed();
         if let Ok(replies) = peer.append(requests).await {
             // The answer to a duplicate is ignored.
@@ -313,6 +388,8 @@ impl Peer for Link {
     ) -> Reply<Replies<wire::AppendReply>> {
         let link = self.clone();
         Box::pin(async move {
+            let answers = Arc::new(());
+            let requests = link.flow_controlled(requests, Arc::downgrade(&answers));
             // As in gRPC, the first request follows the opening of its stream at once.
             let broken = Arc::new(AtomicBool::new(false));
             let mut requests = link
@@ -323,30 +400,42 @@ impl Peer for Link {
             let (peer, life) = link.deliver_request().await?;
             let requests = requests.fuse().boxed();
             let replies = peer.append(requests).await?;
-            Ok(link.replies(replies, life, broken))
+            let replies = link.replies(replies, life, broken).inspect(move |_| {
+                let _awaited = &answers;
+            });
+            Ok(replies.boxed())
         })
     }
 
     fn vote(&self, request: wire::VoteRequest) -> Reply<wire::VoteReply> {
+        let request = over_wire(request);
         let probability = self.net.conditions.borrow().duplicates;
         if self.net.chance(probability) {
             let (link, request) = (self.clone(), request);
             tokio::spawn(async move {
                 sleep(Duration::from_millis(link.net.up_to(LATE_MS))).await;
                 if let Ok((peer, _)) = link.deliver_request().await {
+                    link.net.note(Event::Duplicate);
                     // The answer to a duplicate is ignored.
                     let _ = peer.vote(request).await;
                 }
             });
         }
-        self.call(move |peer| peer.vote(request))
+        let link = self.clone();
+        self.call(move |peer| async move {
+            let reply = peer.vote(request).await?;
+            if request.pre_vote && !reply.granted {
+                link.net.note(Event::PreVoteRefused(link.hello.to));
+            }
+            Ok(reply)
+        })
     }
 
     fn transfer_leader(
         &self,
         request: wire::TransferLeaderRequest,
     ) -> Reply<wire::TransferLeaderReply> {
-        self.call(move |peer| peer.transfer_leader(request))
+        self.call(move |peer| peer.transfer_leader(over_wire(request)))
     }
 
     fn install_snapshot(
@@ -356,7 +445,9 @@ impl Peer for Link {
         let link = self.clone();
         Box::pin(async move {
             // The snapshots are so small that they have one chunk.
-            let chunks: Vec<_> = chunks.collect().await;
+            let chunks: Vec<_> = chunks.map(over_wire).collect().await;
+            link.net.note(Event::SnapshotTransfer(link.hello.to));
+            link.net.until_uncongested(link.hello.to).await;
             let probability = link.net.conditions.borrow().duplicates;
             if link.net.chance(probability) {
                 tokio::spawn(link.clone().duplicate_snapshot(chunks.clone()));
@@ -371,7 +462,7 @@ impl Peer for Link {
         let link = self.clone();
         Box::pin(async move {
             let (peer, life) = link.deliver_request().await?;
-            let replies = peer.fetch_journal(request).await?;
+            let replies = peer.fetch_journal(over_wire(request)).await?;
             Ok(link.replies(replies, life, Arc::default()))
         })
     }
@@ -380,16 +471,16 @@ impl Peer for Link {
         let link = self.clone();
         Box::pin(async move {
             let (peer, life) = link.deliver_request().await?;
-            let replies = peer.fetch_base(request).await?;
+            let replies = peer.fetch_base(over_wire(request)).await?;
             Ok(link.replies(replies, life, Arc::default()))
         })
     }
 
     fn describe(&self, request: wire::DescribeRequest) -> Reply<wire::Description> {
-        self.call(move |peer| peer.describe(request))
+        self.call(move |peer| peer.describe(over_wire(request)))
     }
 
     fn repair(&self, request: wire::RepairRequest) -> Reply<wire::RepairReply> {
-        self.call(move |peer| peer.repair(request))
+        self.call(move |peer| peer.repair(over_wire(request)))
     }
 }

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::change::Change;
 use crate::faults::Nemesis;
 use crate::history::{History, Outcome};
-use crate::net::Layout;
+use crate::net::{Event, Layout};
 use crate::simulation::{GATEWAY, Simulation};
 use crate::{disk, invariants, load};
 
@@ -42,6 +42,7 @@ pub(crate) struct Statistics {
     pub(crate) cuts: usize,
     /// Snapshots installed from other nodes.
     pub(crate) snapshots: usize,
+    pub(crate) duplicates: usize,
 }
 
 /// Runs a schedule and checks the invariants. Returns its summary and its trace.
@@ -81,7 +82,7 @@ pub(crate) async fn run(seed: u64) -> (Statistics, Vec<String>) {
     simulation.stop_all().await;
     simulation.recorder.note(|history| {
         invariants::check(history);
-        (statistics(layout, history), history.trace.clone())
+        (statistics(&simulation, history), history.trace.clone())
     })
 }
 
@@ -94,7 +95,7 @@ fn retention(rng: &mut StdRng) -> Retention {
     }
 }
 
-async fn add_gateway(simulation: &Simulation) {
+pub(crate) async fn add_gateway(simulation: &Simulation) {
     simulation.start(GATEWAY).await;
     let added = timeout(EQUAL_TIMEOUT, async {
         loop {
@@ -202,7 +203,7 @@ async fn sample(simulation: Arc<Simulation>) {
     }
 }
 
-fn statistics(layout: Layout, history: &History) -> Statistics {
+fn statistics(simulation: &Simulation, history: &History) -> Statistics {
     let count = |wanted: fn(Outcome) -> bool| {
         history
             .operations
@@ -212,7 +213,7 @@ fn statistics(layout: Layout, history: &History) -> Statistics {
     };
     let terms: BTreeSet<u64> = history.leads.iter().map(|(term, _)| *term).collect();
     Statistics {
-        layout,
+        layout: simulation.layout,
         recorded: count(|outcome| matches!(outcome, Outcome::Recorded(_))),
         without_events: count(|outcome| {
             matches!(outcome, Outcome::Unchanged(_) | Outcome::Refused(_))
@@ -226,5 +227,6 @@ fn statistics(layout: Layout, history: &History) -> Statistics {
             .filter(|operation| matches!(operation.outcome, Outcome::Recorded(_)))
             .count(),
         snapshots: history.snapshots(),
+        duplicates: simulation.net.count(Event::Duplicate),
     }
 }
