@@ -1,12 +1,12 @@
 //! A cluster of [`Detector`]s on a simulated network. Equal seeds give equal runs.
 //!
 //! The network is that of `tests/regions`: three regions with round trips of 90, 160 and 240 ms, and 1 % loss between
-//! them. Messages are counted in their real encoding. TCP, TLS and HTTP/2 are modelled by their delays and their headers.
+//! them. Messages pass through their real encoding. TCP, TLS and HTTP/2 are modelled by their delays and their headers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use prost::Message as _;
+use prost::Message;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use tandem_consensus::NodeId;
@@ -15,7 +15,7 @@ use tandem_peers::{Link, Links};
 use super::{Detector, ListedMember, MemberList, TICK};
 use crate::nodes::heartbeat::tests::heartbeat;
 use crate::nodes::report::{Outcome, Request};
-use crate::nodes::{Heartbeat, Incarnation, NodeState, to_wire};
+use crate::nodes::{Heartbeat, Incarnation, NodeState, from_wire, to_wire};
 
 pub(super) const EU: usize = 0;
 pub(super) const AP: usize = 2;
@@ -69,7 +69,9 @@ pub(super) struct Host {
 #[derive(Clone, Copy)]
 struct Exchange {
     id: u64,
+    client: NodeId,
     server: NodeId,
+    /// As the server decodes it.
     request: Request,
     /// The time that the request and its answer have spent on the network.
     transit: Duration,
@@ -89,6 +91,10 @@ pub(super) struct Simulation {
     pub(super) cut: Option<[usize; 2]>,
     /// Each node that has ever held another one to be away, with that other one.
     pub(super) alarms: BTreeSet<(NodeId, NodeId)>,
+    pub(super) lost_packets: usize,
+    /// Answers with a lower version than their node has sent before, as after a restart.
+    pub(super) lowered_versions: usize,
+    highest_versions: BTreeMap<NodeId, u64>,
     events: BTreeMap<(Duration, u64), Event>,
     random: StdRng,
     serial: u64,
@@ -104,6 +110,9 @@ impl Simulation {
             hosts: BTreeMap::new(),
             cut: None,
             alarms: BTreeSet::new(),
+            lost_packets: 0,
+            lowered_versions: 0,
+            highest_versions: BTreeMap::new(),
             events: BTreeMap::new(),
             random: StdRng::seed_from_u64(seed),
             serial: 0,
@@ -251,23 +260,24 @@ impl Simulation {
             self.answer(node, id);
         }
         for (server, request) in requests {
-            self.send(server, request);
+            self.send(node, server, request);
         }
     }
 
-    fn send(&mut self, server: NodeId, request: Request) {
-        let client = request.from;
+    fn send(&mut self, client: NodeId, server: NodeId, request: Request) {
+        let (received, bytes) = over_wire(&to_wire::request(request));
         let now = self.now;
         self.serial += 1;
         let mut exchange = Exchange {
             id: self.serial,
+            client,
             server,
-            request,
+            request: from_wire::request(client, &received),
             transit: self.one_way(client, server),
         };
         let host = self.host(client);
         host.open.insert(server, exchange.id);
-        host.sent_bytes += MESSAGE_OVERHEAD + to_wire::request(request).encoded_len();
+        host.sent_bytes += bytes;
         let used_at = host.connections.insert(server, now);
         if used_at.is_none_or(|at| now - at >= CONNECTION_TIMEOUT) {
             let is_syn_lost = self.is_lost(client, server) || self.is_lost(server, client);
@@ -306,9 +316,13 @@ impl Simulation {
         let answer = host
             .detector
             .answer(&exchange.request, host.heartbeat.clone());
-        let reply = to_wire::answer(&answer, exchange.request.hold);
-        host.sent_bytes += MESSAGE_OVERHEAD + reply.encoded_len();
-        let way_back = self.one_way(server, exchange.request.from);
+        let (received, bytes) = over_wire(&to_wire::answer(&answer, exchange.request.hold));
+        host.sent_bytes += bytes;
+        let answer = from_wire::answer(&received).expect("a valid answer");
+        let highest = self.highest_versions.entry(server).or_default();
+        self.lowered_versions += usize::from(answer.own.version < *highest);
+        *highest = answer.own.version.max(*highest);
+        let way_back = self.one_way(server, exchange.client);
         exchange.transit += way_back;
         let outcome = Outcome::Answered(Box::new(answer));
         self.schedule(way_back, Event::End(exchange, outcome));
@@ -316,7 +330,7 @@ impl Simulation {
 
     /// Ends a request without an answer: at once if the machine refuses it, else after a timeout.
     fn fail(&mut self, exchange: Exchange, timeout: Duration) {
-        let client = exchange.request.from;
+        let client = exchange.client;
         let server = exchange.server;
         self.host(client).connections.remove(&server);
         let round_trip = round_trip(client, server);
@@ -329,7 +343,7 @@ impl Simulation {
 
     fn end(&mut self, exchange: Exchange, outcome: Outcome) {
         let instant = self.epoch + self.now;
-        let client = exchange.request.from;
+        let client = exchange.client;
         let host = self.host(client);
         if host.power != Power::Running || host.open.get(&exchange.server) != Some(&exchange.id) {
             return;
@@ -348,11 +362,13 @@ impl Simulation {
 
     fn is_served(&self, exchange: Exchange) -> bool {
         self.hosts[&exchange.server].power == Power::Running
-            && !is_cut(self.cut, exchange.request.from, exchange.server)
+            && !is_cut(self.cut, exchange.client, exchange.server)
     }
 
     fn is_lost(&mut self, from: NodeId, to: NodeId) -> bool {
-        region_of(from) != region_of(to) && self.random.random_bool(LOSS)
+        let is_lost = region_of(from) != region_of(to) && self.random.random_bool(LOSS);
+        self.lost_packets += usize::from(is_lost);
+        is_lost
     }
 
     fn one_way(&mut self, from: NodeId, to: NodeId) -> Duration {
@@ -370,6 +386,13 @@ impl Simulation {
         self.serial += 1;
         self.events.insert((self.now + delay, self.serial), event);
     }
+}
+
+/// A message as its receiver decodes it, and the bytes that it costs.
+fn over_wire<M: Message + Default>(message: &M) -> (M, usize) {
+    let bytes = message.encode_to_vec();
+    let received = M::decode(&*bytes).expect("the receiver can decode it");
+    (received, MESSAGE_OVERHEAD + bytes.len())
 }
 
 fn is_cut(cut: Option<[usize; 2]>, one: NodeId, other: NodeId) -> bool {

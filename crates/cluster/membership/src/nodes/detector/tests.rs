@@ -170,6 +170,7 @@ fn calm_minutes_with_loss_raise_no_alarm() {
     // One member of each region.
     cluster.host(4).detector.watch_closely([8, 9, 10].into());
     cluster.run(120 * SECOND);
+    assert!(cluster.lost_packets > 10, "{}", cluster.lost_packets);
     assert_eq!(cluster.alarms, BTreeSet::new());
 }
 
@@ -178,6 +179,7 @@ fn close_watch_finds_silence_within_a_second() {
     // Node 7 is a neighbour of node 4, and has a slow request open. Node 1 is none, and has no connection.
     for (subject, lead) in [(7, SECOND), (7, Duration::ZERO), (1, Duration::ZERO)] {
         let mut cluster = settled(30, 1);
+        assert_eq!(cluster.host(4).detector.is_watched(subject), subject == 7);
         cluster.host(4).detector.watch_closely([subject].into());
         cluster.run(lead);
         cluster.stop(subject, Power::Off);
@@ -221,6 +223,7 @@ fn restarted_node_is_known_although_its_versions_begin_again() {
         let verdict = detector.liveness(5);
         node == 5 || verdict.is_some_and(|it| it.has_ended(first) && !it.has_ended(second))
     });
+    assert!(cluster.lowered_versions > 0, "no version began again");
     cluster.run(3 * SECOND);
     cluster.host(5).heartbeat.is_draining = true;
     let known = cluster.until_all(|node, detector| {
