@@ -231,7 +231,7 @@ impl Bench {
                 Output::Report(_, fault) => texts.push(fault.label().to_owned()),
                 Output::NewPhase(job) => self.phases.push(job.phase()),
                 Output::Keep(_, record) => self.kept = Some(*record),
-                // The simulation in moves.rs carries these out.
+                // The simulation of jobs in `rooms` carries these out.
                 Output::Forget(..) | Output::Adopted(_) | Output::Released(_) => {}
                 Output::Dialled(..) => {
                     self.room.mark_dialled();

@@ -1,4 +1,3 @@
 //! Tests of the dispatch of jobs to workers.
 
 mod dispatcher;
-mod moves;

@@ -7,6 +7,8 @@
 mod backend;
 mod client;
 mod from_wire;
+#[cfg(test)]
+mod job_simulation;
 mod join_task;
 mod locate;
 mod locator;

@@ -86,10 +86,7 @@ async fn move_room(local: Arc<LocalNode>, rooms: Rooms, name: RoomName) {
     let Some(saved) = rooms.saved(&name) else {
         return;
     };
-    let question = wire::CanAdoptRequest {
-        room: name.qualified().into_owned(),
-        residency: saved.residency.names(),
-    };
+    let question = to_wire::can_adopt(&name, &saved.residency);
     let view = local.view();
     let mut candidates = view.candidates(&name, &saved.residency);
     candidates.truncate(MAX_CANDIDATES);

@@ -218,13 +218,8 @@ impl wire::rooms_server::Rooms for Service {
             return Err(Status::unavailable("this node cannot open the room"));
         }
         let location = self.local.locate(&self.rooms, goal).await;
-        let node = match location {
-            Location::Here => self.local.id,
-            Location::Elsewhere(node) | Location::Outside(node) => node,
-            Location::Unreachable(_) | Location::Nowhere => return Err(no_host()),
-        };
-        let is_outside = matches!(location, Location::Outside(_));
-        Ok(Response::new(wire::PlaceRoomReply { node, is_outside }))
+        let reply = to_wire::location(self.local.id, location).ok_or_else(no_host)?;
+        Ok(Response::new(reply))
     }
 
     async fn held(

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use prost::Message as _;
-use tandem_model::{AgentDispatch, Attributes, OtherParty, RoomConfig, RoomName};
+use tandem_model::{AgentDispatch, Attributes, OtherParty, Residency, RoomConfig, RoomName};
 use tandem_room::{
     JobKind, JobProgress, JobRecord, Permissions, Publishing, SavedRoom, TrackInfo, TrackKind,
     TrackSource,
@@ -10,7 +10,7 @@ use tandem_room::{
 use tandem_wire::internal as wire;
 use tandem_wire::internal::job_state::Progress;
 
-use super::locator::{Answer, Goal, Purpose, Query, Receipt, Report};
+use super::locator::{Answer, Goal, Location, Purpose, Query, Receipt, Report};
 use crate::hosted_room::MovingRoom;
 use crate::{
     ChangedCalls, Checkpoint, Departure, Halt, Join, ParticipantInfo, ParticipantKind,
@@ -158,6 +158,24 @@ pub(super) fn goal(goal: &Goal) -> wire::PlaceRoomRequest {
         residency: goal.residency.names(),
         is_generated: goal.purpose == Purpose::OpenGenerated,
         avoided: goal.avoided.clone(),
+    }
+}
+
+/// The result of a search that the node `own_id` has made for another. `None` if it has found no host.
+pub(crate) fn location(own_id: u64, location: Location) -> Option<wire::PlaceRoomReply> {
+    let node = match location {
+        Location::Here => own_id,
+        Location::Elsewhere(node) | Location::Outside(node) => node,
+        Location::Unreachable(_) | Location::Nowhere => return None,
+    };
+    let is_outside = matches!(location, Location::Outside(_));
+    Some(wire::PlaceRoomReply { node, is_outside })
+}
+
+pub(crate) fn can_adopt(room: &RoomName, residency: &Residency) -> wire::CanAdoptRequest {
+    wire::CanAdoptRequest {
+        room: name(room),
+        residency: residency.names(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Locators of three regions in one thread and in simulated time. One seed decides the callers and the faults.
 //!
-//! The locators are those of production. The network, the failure detector, the rooms and their callers are models.
+//! The locators are those of production, and so is the encoding of their messages. The network, the failure detector,
+//! the rooms and their callers are models.
 //! `SIM_SEED=7` runs one seed, and `SIM_SEEDS=1000` more of them.
 
 mod network;
@@ -105,6 +106,7 @@ fn one_room_for_a_name_after_healing() {
 
 #[test]
 fn simultaneous_callers_open_one_room() {
+    let mut races = 0;
     for seed in seeds() {
         let mut random = StdRng::seed_from_u64(seed);
         let mut world = World::new(seed);
@@ -121,11 +123,14 @@ fn simultaneous_callers_open_one_room() {
         world.run_for(secs(5));
         world.assert_settled();
         assert_eq!(world.openings, names.len(), "seed {seed}");
+        races += world.races.rival_claims;
     }
+    assert!(races > 0, "no two nodes claimed one name");
 }
 
 #[test]
 fn callers_during_a_move_open_no_second_room() {
+    let mut races = 0;
     for seed in seeds() {
         let mut random = StdRng::seed_from_u64(seed);
         let mut world = World::new(seed);
@@ -150,7 +155,9 @@ fn callers_during_a_move_open_no_second_room() {
         world.assert_settled();
         assert!(names.iter().all(|room| world.hosts_of(room) != [31]));
         assert_eq!(world.openings, names.len(), "seed {seed}");
+        races += world.races.searches_during_a_move;
     }
+    assert!(races > 0, "no caller came during a move");
 }
 
 #[test]
@@ -189,6 +196,7 @@ fn rooms_are_found_around_a_broken_link() {
         world.call(31, room, Residency::ANYWHERE, Purpose::Open);
     }
     world.run_for(secs(1));
+    assert!(world.races.unanswered_searches > 0, "{:?}", world.races);
     world.assert_settled();
     assert_eq!(world.openings, names.len());
 }
@@ -205,6 +213,8 @@ fn neighbours_meet_while_their_region_is_cut_off() {
         }
     }
     world.run_for(Duration::from_millis(1500));
+    assert!(world.races.unanswered_searches > 0, "{:?}", world.races);
+    assert!(world.races.rival_claims > 0, "{:?}", world.races);
     world.assert_settled();
     assert_eq!(world.openings, names.len());
 }
@@ -221,6 +231,7 @@ fn callers_of_a_lost_host_open_the_room_once() {
     }
     world.crash(21);
     world.run_for(secs(10));
+    assert!(world.races.rival_claims > 0, "{:?}", world.races);
     world.assert_settled();
     assert_eq!(world.openings, 2 * names.len());
     for room in &names {

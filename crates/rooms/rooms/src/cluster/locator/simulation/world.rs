@@ -3,17 +3,23 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
+use prost::Message;
 use rand::rngs::StdRng;
 use rand::seq::IteratorRandom as _;
 use rand::{Rng as _, SeedableRng as _};
-use tandem_model::{Residency, RoomName, Timestamp};
+use tandem_model::{Residency, RoomConfig, RoomName, RoomSid, Timestamp};
+use tandem_room::{HaltedRecordings, SavedRoom};
+use tandem_wire::internal as wire;
 
 use super::super::fixtures::node;
 use super::super::{
     Goal, Location, Locator, OwnRooms, Purpose, RoomNode, RoomNodeState, Search, Step,
 };
 use super::network::{NODES, Network};
+use crate::cluster::{from_wire, to_wire};
+use crate::hosted_room::MovingRoom;
 use crate::instance::Instance;
+use crate::recordings::SavedRecordings;
 
 /// The mean time between two verdicts of a node's failure detector.
 const DETECTION: Duration = Duration::from_secs(2);
@@ -25,6 +31,19 @@ const MAX_ROUND_TRIP: Duration = Duration::from_millis(1500);
 type Event = Box<dyn FnOnce(&mut World)>;
 /// Takes the result of a search.
 type Then = Box<dyn FnOnce(&mut World, Location)>;
+/// Sends the reply to a request; `None` stands for an error status.
+type Reply<R> = Box<dyn FnOnce(&mut World, Option<R>)>;
+
+/// How often the races have happened that tests are named after.
+#[derive(Default, Debug)]
+pub(super) struct Races {
+    /// A search has learnt that another node is about to open the room.
+    pub(super) rival_claims: usize,
+    /// A node was asked for a room that no node had, because it was on its way.
+    pub(super) searches_during_a_move: usize,
+    /// A node has not answered a search in time.
+    pub(super) unanswered_searches: usize,
+}
 
 pub(super) struct World {
     pub(super) network: Network,
@@ -32,6 +51,7 @@ pub(super) struct World {
     pub(super) openings: usize,
     pub(super) merges: usize,
     pub(super) reports: usize,
+    pub(super) races: Races,
     seed: u64,
     random: StdRng,
     began_at: Instant,
@@ -82,6 +102,10 @@ fn is_inside(id: u64, residency: &Residency) -> bool {
     residency.allows(node(id).region.as_ref())
 }
 
+fn decode<M: Message + Default>(bytes: &[u8]) -> M {
+    M::decode(bytes).expect("the receiver can decode it")
+}
+
 /// Time and messages.
 impl World {
     pub(super) fn new(seed: u64) -> Self {
@@ -92,6 +116,7 @@ impl World {
             openings: 0,
             merges: 0,
             reports: 0,
+            races: Races::default(),
             seed,
             random: StdRng::seed_from_u64(seed),
             began_at: now,
@@ -143,31 +168,37 @@ impl World {
         self.nodes.get_mut(&id).expect("the node runs")
     }
 
-    /// Lets the node `to` serve a request. `done` gets its answer, or `None` after `timeout`.
-    fn request<T: 'static>(
+    /// Lets the node `to` serve a request. Both messages travel as bytes. `done` gets the reply, or `None` after an error
+    /// or `timeout`.
+    fn request<Q: Message + Default, R: Message + Default + 'static>(
         &mut self,
         [from, to]: [u64; 2],
         timeout: Duration,
-        serve: impl FnOnce(&mut Self, Box<dyn FnOnce(&mut Self, T)>) + 'static,
-        done: impl FnOnce(&mut Self, Option<T>) + 'static,
+        request: &Q,
+        serve: impl FnOnce(&mut Self, Q, Reply<R>) + 'static,
+        done: impl FnOnce(&mut Self, Option<R>) + 'static,
     ) {
         let done = std::rc::Rc::new(std::cell::Cell::new(Some(done)));
-        let finish = move |world: &mut Self, answer| {
+        let finish = move |world: &mut Self, answer: Option<Vec<u8>>| {
             if let Some(done) = done.take() {
-                done(world, answer);
+                done(world, answer.as_deref().map(decode));
             }
         };
         let give_up = finish.clone();
         self.after(timeout, from, move |world| give_up(world, None));
         let requester = self.process(from);
-        let reply = move |world: &mut Self, answer| {
+        let reply = move |world: &mut Self, answer: Option<R>| {
+            let answer = answer.as_ref().map(R::encode_to_vec);
             let delay = world.network.transmit(to, from, &mut world.random);
             if let Some(delay) = delay.filter(|_| world.process(from) == requester) {
-                world.after(delay, from, move |world| finish(world, Some(answer)));
+                world.after(delay, from, move |world| finish(world, answer));
             }
         };
         if let Some(delay) = self.network.transmit(from, to, &mut self.random) {
-            self.after(delay, to, move |world| serve(world, Box::new(reply)));
+            let request = request.encode_to_vec();
+            self.after(delay, to, move |world| {
+                serve(world, decode(&request), Box::new(reply))
+            });
         }
     }
 }
@@ -253,18 +284,21 @@ impl World {
                 return;
             };
             self.reports += 1;
-            let sent = report.clone();
             self.request(
                 [id, to],
                 REQUEST_TIMEOUT,
-                move |world, reply| {
+                &to_wire::report(&report),
+                move |world, request, reply| {
+                    let report = from_wire::report(id, request).expect("a valid report");
                     let now = world.now;
                     let node = world.node(to);
-                    let receipt = node.locator.accept_report(&sent, &node.rooms, now);
-                    reply(world, receipt);
+                    let receipt = node.locator.accept_report(&report, &node.rooms, now);
+                    reply(world, Some(to_wire::receipt(&receipt)));
                     world.report(to);
                 },
-                move |world, receipt| {
+                move |world, reply| {
+                    let receipt =
+                        reply.map(|reply| from_wire::receipt(reply).expect("a valid receipt"));
                     let now = world.now;
                     for room in world.node(id).locator.report_done(to, report, receipt, now) {
                         world.evacuate(id, &room);
@@ -304,22 +338,24 @@ impl World {
         let Some(to) = candidates.first().map(|node| node.id) else {
             return;
         };
-        let expected = name.clone();
+        let question = to_wire::can_adopt(name, &node.rooms[name].residency);
         let name = name.clone();
         self.request(
             [id, to],
             REQUEST_TIMEOUT,
-            move |world, reply| {
+            &question,
+            move |world, request, reply| {
+                let expected = from_wire::name(&request.room).expect("a valid name");
                 let now = world.now;
                 let node = world.node(to);
                 let is_free = !node.rooms.contains_key(&expected);
                 if is_free {
                     node.locator.expect_room(&expected, now);
                 }
-                reply(world, is_free);
+                reply(world, is_free.then_some(wire::Done {}));
             },
-            move |world, is_free| {
-                if is_free == Some(true) {
+            move |world, reply| {
+                if reply.is_some() {
                     world.hand_over(id, to, name);
                 }
             },
@@ -335,19 +371,46 @@ impl World {
         };
         node.leaving.insert(name.clone());
         node.locator.room_moved(&name, to, now);
-        let sent = name.clone();
+        let moving = MovingRoom {
+            name: name.clone(),
+            saved: SavedRoom {
+                sid: RoomSid::from_random(0),
+                created_at: room.created_at,
+                config: RoomConfig::default(),
+                residency: room.residency,
+                dispatches: Vec::new(),
+                jobs: Vec::new(),
+                halted_recordings: HaltedRecordings::default(),
+            },
+            participants: Vec::new(),
+            has_been_entered: true,
+            recordings: SavedRecordings::default(),
+        };
         self.request(
             [id, to],
             REQUEST_TIMEOUT,
-            move |world, reply| {
-                world.adopt(id, to, &sent, room);
-                reply(world, ());
+            &to_wire::moving_room(&moving),
+            move |world, request, reply| {
+                let moving = from_wire::moving_room(request).expect("a valid room");
+                let room = Room {
+                    created_at: moving.saved.created_at,
+                    residency: moving.saved.residency,
+                    // Callers are models, and follow their room without a message.
+                    gateway_by_caller: room.gateway_by_caller,
+                };
+                world.adopt(id, to, &moving.name, room);
+                reply(world, Some(wire::Done {}));
             },
             move |world, _| {
                 world.node(id).leaving.remove(&name);
                 world.room_changed(id, &name);
             },
         );
+    }
+
+    fn is_moving(&self, room: &RoomName) -> bool {
+        self.nodes.values().any(|node| node.leaving.contains(room))
+            && self.hosts_of(room).is_empty()
     }
 
     fn adopt(&mut self, from: u64, id: u64, name: &RoomName, mut room: Room) {
@@ -391,16 +454,24 @@ impl World {
             } => self.request(
                 [id, to],
                 timeout,
-                move |world, reply| {
+                &to_wire::query(&query),
+                move |world, request, reply| {
+                    let query = from_wire::query(id, request).expect("a valid query");
+                    world.races.searches_during_a_move += usize::from(world.is_moving(&query.room));
                     let now = world.now;
                     let node = world.node(to);
                     let answer = node.locator.answer(&query, &node.rooms, now);
-                    reply(world, answer);
+                    reply(world, Some(to_wire::answer(answer)));
                 },
-                move |world, answer| {
-                    match answer {
-                        Some(answer) => search.answered(to, answer),
-                        None => search.failed(to, world.now),
+                move |world, reply| {
+                    if let Some(answer) = reply.map(from_wire::answer) {
+                        let has_rival = answer.claimant.is_some_and(|node| node != id)
+                            || (answer.is_claiming && to != id);
+                        world.races.rival_claims += usize::from(has_rival);
+                        search.answered(to, answer);
+                    } else {
+                        world.races.unanswered_searches += 1;
+                        search.failed(to, world.now);
                     }
                     world.step(id, search, then);
                 },
@@ -412,22 +483,21 @@ impl World {
             } => self.request(
                 [id, to],
                 timeout,
-                move |world, reply| {
-                    if world.node(to).locator.view().opens_rooms() {
-                        world.locate(to, goal, reply);
-                    } else {
-                        reply(world, Location::Nowhere);
+                &to_wire::goal(&goal),
+                move |world, request, reply| {
+                    let goal = from_wire::goal(request).expect("a valid goal");
+                    if !world.node(to).locator.view().opens_rooms() {
+                        return reply(world, None);
                     }
+                    let then = move |world: &mut Self, location| {
+                        reply(world, to_wire::location(to, location));
+                    };
+                    world.locate(to, goal, Box::new(then));
                 },
-                move |world, location| {
-                    match location {
-                        Some(Location::Here) => search.placed(Location::Elsewhere(to)),
-                        Some(found @ (Location::Elsewhere(_) | Location::Outside(_))) => {
-                            search.placed(found);
-                        }
-                        Some(Location::Unreachable(_) | Location::Nowhere) | None => {
-                            search.failed(to, world.now);
-                        }
+                move |world, reply| {
+                    match reply.map(from_wire::location) {
+                        Some(location) => search.placed(location),
+                        None => search.failed(to, world.now),
                     }
                     world.step(id, search, then);
                 },

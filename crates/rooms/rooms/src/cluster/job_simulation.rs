@@ -1,7 +1,9 @@
-//! A seeded simulation of one job whose room keeps changing its node, by plan and by crashes.
+//! A seeded simulation of one job whose room keeps changing its node, by plan and by crashes. The room reaches
+//! its next node in the real encoding.
 
 use std::time::{Duration, Instant};
 
+use prost::Message as _;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use tandem_agents::{
@@ -15,6 +17,11 @@ use tandem_room::{
     ClientFeatures, Departure, Dispatch, ParticipantKind, Permissions, Profile, Reception, Room,
     Timeouts,
 };
+use tandem_wire::internal as wire;
+
+use super::{decode_room, encode_room, from_wire, to_wire};
+use crate::hosted_room::MovingRoom;
+use crate::recordings::SavedRecordings;
 
 const AT: Timestamp = Timestamp { unix_nanos: 0 };
 const TICK: Duration = Duration::from_millis(250);
@@ -48,6 +55,10 @@ struct World {
     agents: Vec<Agent>,
     /// Agents that were killed, or were too slow for their room.
     agent_faults: usize,
+    /// Moves that began while an agent was still on its way to the room.
+    overtaking_moves: usize,
+    /// Agents that came after their job had gone to another one.
+    late_agents: usize,
 }
 
 fn worker_id() -> WorkerId {
@@ -99,6 +110,8 @@ impl World {
             dispatcher: new_dispatcher(now),
             agents: Vec::new(),
             agent_faults: 0,
+            overtaking_moves: 0,
+            late_agents: 0,
         };
         world.run(Duration::from_secs(2));
         world
@@ -171,6 +184,7 @@ impl World {
                     .admits_agent(job, number, agent.assigned_in.as_str())
             {
                 agent.place = Place::Ended;
+                self.late_agents += 1;
                 continue;
             }
             let is_free = self.room.participant(IDENTITY).is_none();
@@ -203,6 +217,8 @@ impl World {
 
     /// Continues the room on another node. Its agent follows after `delay`.
     fn move_room(&mut self, is_planned: bool, delay: Duration) {
+        let is_on_its_way = |agent: &Agent| matches!(agent.place, Place::JoinsAt(_));
+        self.overtaking_moves += usize::from(self.agents.iter().any(is_on_its_way));
         let saved = self.room.save(Residency::ANYWHERE);
         if is_planned {
             for job in &saved.jobs {
@@ -218,10 +234,24 @@ impl World {
             while let Some(output) = self.dispatcher.poll_output() {
                 assert!(matches!(output, Output::Released(_)), "{output:?}");
             }
-            let followers = self.room.followers();
-            self.room = new_room(saved.sid.clone(), self.now);
-            self.room.adopt(&saved, followers, true, self.now);
+            let request = to_wire::moving_room(&MovingRoom {
+                name: self.room.name().clone(),
+                saved,
+                participants: self.room.followers(),
+                has_been_entered: true,
+                recordings: SavedRecordings::default(),
+            });
+            let request = wire::AdoptRequest::decode(&*request.encode_to_vec()).expect("a request");
+            let moving = from_wire::moving_room(request).expect("a valid room");
+            self.room = new_room(moving.saved.sid.clone(), self.now);
+            self.room.adopt(
+                &moving.saved,
+                moving.participants,
+                moving.has_been_entered,
+                self.now,
+            );
         } else {
+            let saved = decode_room(encode_room(&saved)).expect("a valid room");
             self.room = new_room(RoomSid::from_random(self.random.random()), self.now);
             self.room.inherit(&saved);
         }
@@ -277,25 +307,34 @@ impl World {
 
 #[test]
 fn agent_that_follows_in_time_is_never_replaced() {
+    let mut overtaking_moves = 0;
     for seed in 0..100 {
         let restart_policy = [0, Dispatch::RESTART_NEVER][usize::from(seed % 2 == 1)];
         let mut world = World::new(seed, restart_policy);
         world.disturb(false);
         world.assert_one_agent();
         assert_eq!(world.agents.len(), 1, "seed {seed}");
+        overtaking_moves += world.overtaking_moves;
     }
+    assert!(
+        overtaking_moves > 0,
+        "no room moved on before its agent was back"
+    );
 }
 
 #[test]
 fn lost_and_late_agents_get_one_successor() {
     let mut replacements = 0;
+    let mut late_agents = 0;
     for seed in 0..200 {
         let mut world = World::new(seed, 0);
         world.disturb(true);
         world.assert_one_agent();
         assert!(world.agents.len() <= 1 + world.agent_faults, "seed {seed}");
         replacements += world.agents.len() - 1;
+        late_agents += world.late_agents;
     }
+    assert!(late_agents > 0, "no agent came too late");
     assert!(replacements > 100, "{replacements}");
 }
 
