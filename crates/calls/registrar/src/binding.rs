@@ -185,7 +185,8 @@ impl Binding {
     }
 
     /// The copy with the greater version wins.
-    pub(crate) fn version(&self) -> impl Ord + use<> {
+    #[must_use]
+    pub fn version(&self) -> impl Ord + use<> {
         // A removal keeps the time of its binding, and wins the tie. It thus never undoes a newer registration.
         (self.updated_at, self.is_removed, self.node)
     }

@@ -1,5 +1,4 @@
 mod call_phone;
-mod exchange;
 mod location;
 mod notifier;
 mod register;

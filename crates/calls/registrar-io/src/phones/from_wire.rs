@@ -28,6 +28,13 @@ pub(super) fn reply(reply: &wire::PhoneBatchReply, now: Timestamp) -> BatchReply
     }
 }
 
+pub(super) fn stored(frame: &wire::StoredPhones) -> Vec<(AccountId, Record)> {
+    let written_at = Timestamp {
+        unix_nanos: frame.written_at,
+    };
+    records(&frame.records, written_at)
+}
+
 /// The expiries of the records count from `now`.
 pub(super) fn records(records: &[wire::PhoneRecord], now: Timestamp) -> Vec<(AccountId, Record)> {
     records

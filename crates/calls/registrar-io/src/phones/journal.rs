@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use prost::Message as _;
 use tandem_disk::{Durability, Journal, OnDamage};
-use tandem_model::{Sealed, Timestamp};
+use tandem_model::Sealed;
 use tandem_registrar::Cursor;
 use tandem_telemetry::now;
 use tandem_wire::internal as wire;
@@ -69,11 +69,8 @@ fn restore_frame(sealed: Vec<u8>, registry: &PhoneRegistry) -> io::Result<()> {
         .open_phones(&Sealed(sealed.into()))
         .map_err(io::Error::other)?;
     let frame = wire::StoredPhones::decode(&frame[..])?;
-    let written_at = Timestamp {
-        unix_nanos: frame.written_at,
-    };
     let directory = registry.directory();
-    for (id, record) in from_wire::records(&frame.records, written_at) {
+    for (id, record) in from_wire::stored(&frame) {
         registry.with_locations(|locations| locations.restore(&id, record, &directory));
     }
     Ok(())
@@ -83,15 +80,8 @@ fn restore_frame(sealed: Vec<u8>, registry: &PhoneRegistry) -> io::Result<()> {
 fn frames(cursor: &mut Cursor, registry: &PhoneRegistry) -> Vec<Vec<u8>> {
     let mut frames = Vec::new();
     loop {
-        let written_at = now();
-        let mut records = to_wire::records(&registry.read_page(cursor), written_at);
-        // The calls that survive a restart report their dialogs again.
-        records.iter_mut().for_each(|record| record.dialogs.clear());
-        if !records.is_empty() {
-            let frame = wire::StoredPhones {
-                written_at: written_at.unix_nanos,
-                records,
-            };
+        let frame = to_wire::stored(&registry.read_page(cursor), now());
+        if !frame.records.is_empty() {
             let sealed = registry.plane.vault().seal_phones(&frame.encode_to_vec());
             frames.push(sealed.0.to_vec());
         }

@@ -7,6 +7,8 @@ mod from_wire;
 mod journal;
 mod links;
 mod service;
+#[cfg(test)]
+mod simulation;
 mod to_wire;
 mod writer;
 

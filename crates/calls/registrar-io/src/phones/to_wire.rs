@@ -22,6 +22,17 @@ pub(super) fn reply(reply: &BatchReply, now: Timestamp) -> wire::PhoneBatchReply
     }
 }
 
+/// A frame of the file of phones.
+pub(super) fn stored(changed: &[(AccountId, Record)], now: Timestamp) -> wire::StoredPhones {
+    let mut records = records(changed, now);
+    // The calls that survive a restart report their dialogs again.
+    records.iter_mut().for_each(|record| record.dialogs.clear());
+    wire::StoredPhones {
+        written_at: now.unix_nanos,
+        records,
+    }
+}
+
 pub(super) fn records(records: &[(AccountId, Record)], now: Timestamp) -> Vec<wire::PhoneRecord> {
     records
         .iter()

@@ -1,18 +1,52 @@
 //! A cluster of exchanges on a simulated network. A seed decides everything that is left to chance.
+//!
+//! Batches, replies and the frames on disk are in their real encoding.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::super::*;
-use crate::time::after;
-use crate::{
-    Batch, BatchReply, Binding, Exchange, Lookup, Member, MemberState, MessageSummary, Record, hash,
+use prost::Message;
+use rand::rngs::StdRng;
+use rand::{Rng as _, SeedableRng as _};
+use tandem_model::{Account, AccountId, AccountSpec, Revision, Sealed, Stamps, Timestamp};
+use tandem_registrar::{
+    Binding, Cursor, Directory, Exchange, LocationService, Lookup, Member, MemberState,
+    MessageSummary, Policy, Presence, Record, Register, SHARDS,
 };
+use tandem_sip_proto::{self as sip, Flow, Limits, RefusedNetworks, Transport};
+
+use super::super::{from_wire, to_wire};
 
 const REGIONS: [&str; 3] = ["eu", "us", "ap"];
 const STEP: Duration = Duration::from_millis(100);
 /// The steps after which a batch without a reply fails.
 const TIMEOUT: u64 = 8;
+const START: Timestamp = Timestamp {
+    unix_nanos: 1_000_000_000_000,
+};
+
+/// The flow of all phones.
+fn flow() -> Flow {
+    Flow::new(
+        Transport::Udp,
+        ([192, 0, 2, 1], 5060).into(),
+        ([192, 0, 2, 7], 5060).into(),
+    )
+}
+
+fn decode<M: Message + Default>(bytes: &[u8]) -> M {
+    M::decode(bytes).expect("the receiver can decode it")
+}
+
+/// The records that have changed since the cursor.
+fn changes(locations: &LocationService, cursor: &mut Cursor) -> Vec<(AccountId, Record)> {
+    let mut records = Vec::new();
+    // So few accounts fit into one page.
+    locations.read_changes(cursor, |id, record| {
+        records.push((id.clone(), record.clone()));
+    });
+    records
+}
 
 pub(super) struct Accounts(pub(super) Vec<Account>);
 
@@ -29,13 +63,16 @@ impl Directory for Accounts {
 struct Process {
     locations: LocationService,
     exchange: Exchange,
+    /// The changes that the disk has.
+    stored: Cursor,
     /// The sequence number and the step of each batch that awaits its reply, by receiver.
     pending: BTreeMap<u64, (u64, u64)>,
 }
 
 enum Payload {
-    Batch(Batch),
-    Reply(u64, BatchReply),
+    /// With its sequence number, which stands for the gRPC stream that pairs it with its reply.
+    Batch(u64, Vec<u8>),
+    Reply(u64, Vec<u8>),
 }
 
 struct Packet {
@@ -54,11 +91,13 @@ pub(super) struct Cluster {
     pub(super) cuts: BTreeSet<(u64, u64)>,
     /// The receivers of all batches so far.
     pub(super) receivers: Vec<u64>,
+    /// Batches that have arrived after their sender had given them up.
+    pub(super) late_batches: usize,
     running: BTreeMap<u64, Process>,
-    disks: BTreeMap<u64, Vec<(AccountId, Record)>>,
+    /// The frames of each node's file.
+    disks: BTreeMap<u64, Vec<Vec<u8>>>,
     packets: Vec<Packet>,
-    seed: u64,
-    draws: usize,
+    random: StdRng,
     step: u64,
     now: Timestamp,
 }
@@ -67,7 +106,15 @@ impl Cluster {
     pub(super) fn new(size: u64, accounts: u64, seed: u64) -> Self {
         let account = |number: u64| Account {
             id: AccountId::from_random((seed * 1000 + number).into()),
-            ..ann()
+            stamps: Stamps {
+                created_at: START,
+                updated_at: START,
+            },
+            spec: AccountSpec {
+                user: "ann".into(),
+                password: Some(Sealed(b"one"[..].into())),
+                ..AccountSpec::default()
+            },
         };
         let mut cluster = Self {
             accounts: Accounts((0..accounts).map(account).collect()),
@@ -75,21 +122,20 @@ impl Cluster {
             loss_percent: 0,
             cuts: BTreeSet::new(),
             receivers: Vec::new(),
+            late_batches: 0,
             running: BTreeMap::new(),
             disks: BTreeMap::new(),
             packets: Vec::new(),
-            seed,
-            draws: 0,
+            random: StdRng::seed_from_u64(seed),
             step: 0,
-            now: at(0),
+            now: START,
         };
         cluster.heal();
         cluster
     }
 
     pub(super) fn random(&mut self, below: u64) -> u64 {
-        self.draws += 1;
-        hash::weight(self.seed + 1, self.draws) % below
+        self.random.random_range(0..below)
     }
 
     pub(super) fn is_running(&self, node: u64) -> bool {
@@ -105,12 +151,14 @@ impl Cluster {
 
     pub(super) fn start(&mut self, node: u64) {
         let mut locations = LocationService::new(node, self.random(u64::MAX));
-        for (id, record) in self.disks.get(&node).into_iter().flatten() {
-            locations.restore(id, record.clone(), &self.accounts);
+        let frames = self.disks.get(&node).into_iter().flatten();
+        for (id, record) in frames.flat_map(|frame| from_wire::stored(&decode(frame))) {
+            locations.restore(&id, record, &self.accounts);
         }
         let process = Process {
             exchange: Exchange::new(&locations),
             locations,
+            stored: Cursor::default(),
             pending: BTreeMap::new(),
         };
         self.running.insert(node, process);
@@ -118,13 +166,14 @@ impl Cluster {
     }
 
     pub(super) fn store(&mut self, node: u64) {
-        let locations = &self.running[&node].locations;
-        let records = self
-            .accounts
-            .0
-            .iter()
-            .filter_map(|account| locations.copy_of(&account.id));
-        self.disks.insert(node, records.collect());
+        let process = self.running.get_mut(&node).unwrap();
+        let disk = self.disks.entry(node).or_default();
+        // The first write of a process replaces the file, and the others append.
+        if process.stored == Cursor::default() {
+            disk.clear();
+        }
+        let records = changes(&process.locations, &mut process.stored);
+        disk.push(to_wire::stored(&records, self.now).encode_to_vec());
     }
 
     /// Lets the failure detector of a node catch up with the truth.
@@ -172,14 +221,13 @@ impl Cluster {
         expires_s: u32,
     ) -> Option<Binding> {
         let uri = format!("sip:{phone}@10.0.0.1");
-        let cseq = u32::try_from(self.step).unwrap();
-        let message = request(
-            "REGISTER",
-            cseq,
-            "",
-            &format!("m: <{uri}>;expires={expires_s}"),
+        let cseq = self.step;
+        let text = format!(
+            "REGISTER sip:pbx SIP/2.0\nVia: SIP/2.0/UDP 192.0.2.7;rport;branch=z9hG4bK{cseq}\nFrom: <sip:ann@pbx>;tag=a\n\
+             To: <sip:ann@pbx>\nCall-ID: c\nCSeq: {cseq} REGISTER\nm: <{uri}>;expires={expires_s}\n\n"
         );
-        let request = Register::parse(&message, udp("192.0.2.7:5060"), &Policy::default()).unwrap();
+        let message = sip::Message::parse(text.into(), &Limits::default()).unwrap();
+        let request = Register::parse(&message, flow(), &Policy::default()).unwrap();
         let account = &self.accounts.0[account];
         let locations = &mut self.running.get_mut(&node).unwrap().locations;
         locations
@@ -191,8 +239,11 @@ impl Cluster {
                 self.now,
             )
             .unwrap();
-        let mut bindings = locations.record(&account.id)?.bindings.iter();
-        let binding = bindings.find(|binding| binding.uri() == uri).cloned();
+        let binding = changes(locations, &mut Cursor::default())
+            .into_iter()
+            .filter(|(id, _)| *id == account.id)
+            .flat_map(|(_, record)| record.bindings)
+            .find(|binding| binding.uri() == uri);
         // A node stores a change before it acknowledges it.
         self.store(node);
         binding
@@ -230,13 +281,13 @@ impl Cluster {
 
     pub(super) fn keep_alive(&mut self, node: u64) {
         let locations = &mut self.running.get_mut(&node).unwrap().locations;
-        locations.handle_keep_alive(udp("192.0.2.7:5060"));
+        locations.handle_keep_alive(flow());
     }
 
     pub(super) fn run(&mut self, steps: u64) {
         for _ in 0..steps {
             self.step += 1;
-            self.now = after(self.now, STEP);
+            self.now.unix_nanos += u64::try_from(STEP.as_nanos()).unwrap();
             for node in 0..self.size {
                 self.work(node);
             }
@@ -254,6 +305,7 @@ impl Cluster {
             locations,
             exchange,
             pending,
+            ..
         }) = self.running.get_mut(&node)
         else {
             return;
@@ -278,7 +330,8 @@ impl Cluster {
         }
         for (to, batch) in batches {
             self.receivers.push(to);
-            self.send(node, to, Payload::Batch(batch));
+            let bytes = to_wire::batch(&batch, self.now).encode_to_vec();
+            self.send(node, to, Payload::Batch(batch.sequence, bytes));
         }
     }
 
@@ -307,22 +360,27 @@ impl Cluster {
             locations,
             exchange,
             pending,
+            ..
         }) = self.running.get_mut(&to)
         else {
             return;
         };
         match packet.payload {
-            Payload::Batch(batch) => {
-                let sequence = batch.sequence;
+            Payload::Batch(sequence, bytes) => {
+                let batch = from_wire::batch(from, &decode(&bytes), self.now);
                 let reply = exchange.handle_batch(batch, locations, &self.accounts, self.now);
-                self.send(to, from, Payload::Reply(sequence, reply.unwrap()));
+                let bytes = to_wire::reply(&reply.unwrap(), self.now).encode_to_vec();
+                let awaited = self.running[&from].pending.get(&to);
+                self.late_batches += usize::from(awaited.is_none_or(|(one, _)| *one != sequence));
+                self.send(to, from, Payload::Reply(sequence, bytes));
             }
-            Payload::Reply(sequence, reply) => {
+            Payload::Reply(sequence, bytes) => {
                 if pending
                     .get(&from)
                     .is_some_and(|(awaited, _)| *awaited == sequence)
                 {
                     pending.remove(&from);
+                    let reply = from_wire::reply(&decode(&bytes), self.now);
                     exchange.handle_reply(from, reply, locations, &self.accounts, self.now);
                 }
             }

@@ -4,12 +4,14 @@ mod cluster;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{Binding, Lookup, Presence};
 use cluster::Cluster;
+use tandem_registrar::{Binding, Lookup, Presence};
 
 const ACCOUNTS: u64 = 4;
 /// Seeds of the usual run. `SIM_SEEDS` sets another number.
 const SEEDS: u64 = 12;
+/// An expiry travels as the time that is left, so each hop makes it later by its delay, which is at most 1.5 s here.
+const MAX_EXPIRY_DRIFT_NANOS: u64 = 6_000_000_000;
 
 /// Waits for a look-up, as a call does.
 fn find(cluster: &mut Cluster, node: u64, account: usize) -> Presence {
@@ -79,6 +81,15 @@ impl Expected {
                 .map(|(_, binding)| binding.clone())
                 .filter(|binding| !binding.is_removed)
                 .collect();
+            for (copy, original) in found.bindings.iter_mut().zip(&live) {
+                let drift = copy
+                    .expires_at
+                    .unix_nanos
+                    .checked_sub(original.expires_at.unix_nanos);
+                if drift.is_some_and(|drift| drift <= MAX_EXPIRY_DRIFT_NANOS) {
+                    copy.expires_at = original.expires_at;
+                }
+            }
             assert_eq!(
                 found.bindings, live,
                 "seed {seed}, node {node}, account {account}"
@@ -109,8 +120,9 @@ fn inject_fault(cluster: &mut Cluster, node: u64) {
     }
 }
 
-/// Runs 90 s of faults, which is longer than a node keeps a record that it does not need.
-fn simulate(seed: u64) {
+/// Runs 90 s of faults, which is longer than a node keeps a record that it does not need. Returns the number of
+/// late batches.
+fn simulate(seed: u64) -> usize {
     let mut cluster = Cluster::new(12, ACCOUNTS, seed);
     let mut expected = Expected::default();
     for _ in 0..450 {
@@ -131,12 +143,14 @@ fn simulate(seed: u64) {
     (0..cluster.size).for_each(|node| cluster.crash(node));
     cluster.heal();
     expected.check(&mut cluster, seed);
+    cluster.late_batches
 }
 
 #[test]
 fn every_node_finds_the_latest_state_after_healing() {
     let seeds = std::env::var("SIM_SEEDS").map_or(SEEDS, |text| text.parse().expect("a number"));
-    (0..seeds).for_each(simulate);
+    let late_batches: usize = (0..seeds).map(simulate).sum();
+    assert!(late_batches > 0 || seeds < SEEDS, "no batch came late");
 }
 
 #[test]
