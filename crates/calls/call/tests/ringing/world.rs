@@ -1,6 +1,6 @@
 //! A SIP thread with its callers, and the rooms in which they meet their callees.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use rand::rngs::StdRng;
@@ -27,6 +27,7 @@ pub(crate) struct World {
     /// The outcomes that the thread has not read yet.
     mailbox: VecDeque<(Ring, Result<Leg, Failure>)>,
     requests: u32,
+    races: BTreeSet<&'static str>,
 }
 
 struct Caller {
@@ -58,6 +59,7 @@ impl World {
             tasks: Vec::new(),
             mailbox: VecDeque::new(),
             requests: 0,
+            races: BTreeSet::new(),
         }
     }
 
@@ -80,8 +82,8 @@ impl World {
         }
     }
 
-    /// Lets all rings come to their end, and then all callers hang up.
-    pub(crate) fn settle_and_check(mut self) {
+    /// Lets all rings come to their end, and then all callers hang up. Returns the races that have happened.
+    pub(crate) fn settle_and_check(mut self) -> BTreeSet<&'static str> {
         loop {
             if !self.tasks.is_empty() {
                 self.run_task();
@@ -100,6 +102,7 @@ impl World {
             self.end(slot, "a hang-up");
         }
         self.legs.assert_all_ended();
+        self.races
     }
 
     fn call(&mut self) {
@@ -231,7 +234,14 @@ impl World {
             self.is_awaited(ring),
             "exactly the awaited ring has a verdict"
         );
-        let Some(verdict) = verdict else { return };
+        let Some(verdict) = verdict else {
+            self.races.insert(match result {
+                Ok(_) if self.callers.contains_key(slot) => "an answer to an earlier attempt",
+                Ok(_) => "an answer crosses the caller's end",
+                Err(_) => "a failure that nobody awaits",
+            });
+            return;
+        };
         self.callers[slot].awaited = None;
         match verdict {
             Verdict::Answer | Verdict::WithdrawAgents | Verdict::Dialled(Ok(_)) => {
