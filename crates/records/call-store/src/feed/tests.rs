@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prost::Message as _;
+use prost::Message;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use tandem_model::{CallId, ProjectScope, Timestamp};
@@ -34,6 +34,11 @@ struct Database {
 
 fn call_id(call: u64) -> String {
     CallId::from_random(call.into()).to_string()
+}
+
+/// A message as its receiver decodes it.
+fn over_wire<M: Message + Default>(message: M) -> M {
+    M::decode(&*message.encode_to_vec()).expect("the receiver can decode it")
 }
 
 impl Database {
@@ -143,7 +148,7 @@ impl World {
                 changes: database.changes(self.cursor.after(*node), limit),
                 ..wire::FeedListing::default()
             };
-            listings.answered.insert(*node, listing);
+            listings.answered.insert(*node, over_wire(listing));
         }
         let merge = Merge::new(&self.cursor, listings, limit);
         between_rounds(self);
@@ -158,11 +163,13 @@ impl World {
                     .filter_map(|call| database.version(call))
                     .collect(),
             })
+            .map(over_wire)
             .collect();
         let page = merge.finish(&replies, Timestamp::default(), Timestamp::default());
         assert!(page.items.len() <= limit);
         page.items.iter().for_each(|item| self.receive(item));
-        self.cursor = page.cursor.clone();
+        // A reader keeps its cursor as JSON, inside a token.
+        self.cursor = serde_json::from_slice(&serde_json::to_vec(&page.cursor).unwrap()).unwrap();
         page
     }
 

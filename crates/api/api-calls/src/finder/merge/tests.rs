@@ -1,3 +1,4 @@
+use prost::Message as _;
 use rand::rngs::StdRng;
 use rand::{Rng as _, SeedableRng as _};
 use tandem_api_base::messages::to_wire::timestamp;
@@ -45,7 +46,9 @@ struct Node {
 }
 
 impl Node {
-    fn answer(&self, request: &PartRequest) -> (Vec<wire::Call>, Positions) {
+    /// Takes the page token of a request, and returns the encoded response.
+    fn answer(&self, token: &str) -> Vec<u8> {
+        let request: PartRequest = read(token).unwrap();
         let counts = request.counts.unwrap();
         let mut calls = Vec::new();
         let mut stops = Positions::default();
@@ -75,7 +78,12 @@ impl Node {
             }
             calls.extend(found);
         }
-        (calls, stops)
+        let response = wire::ListCallsResponse {
+            calls,
+            next_page_token: write_token(&stops),
+            ..wire::ListCallsResponse::default()
+        };
+        response.encode_to_vec()
     }
 }
 
@@ -96,9 +104,11 @@ impl Export {
             let mut merge = Merge::new(read(&token).unwrap(), limit, order, 0..nodes.len() as u64);
             while let requests @ [_, ..] = &merge.next_round()[..] {
                 for (node, request) in requests {
-                    let (calls, stops) = nodes[*node as usize].answer(request);
-                    export.sent += calls.len();
-                    merge.add(*node, request, calls, stops);
+                    let bytes = nodes[*node as usize].answer(&write_token(request));
+                    let response = wire::ListCallsResponse::decode(&*bytes).unwrap();
+                    export.sent += response.calls.len();
+                    let stops = read(&response.next_page_token).unwrap();
+                    merge.add(*node, request, response.calls, stops);
                 }
             }
             let page = merge.into_page();
