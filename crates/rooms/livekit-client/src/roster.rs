@@ -182,6 +182,10 @@ impl Roster {
         }
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.members.is_empty()
+    }
+
     pub(crate) fn has_audible(&self) -> bool {
         self.members.values().any(|member| member.is_audible)
     }

@@ -6,7 +6,9 @@
 
 use std::sync::Arc;
 
-use tandem_model::{AgentDispatch, CallStatus, DispatchId, JobId, Timestamp, attribute};
+use tandem_model::{
+    AgentDispatch, CallStatus, DispatchId, JobId, ReasonCode, Timestamp, attribute,
+};
 
 use crate::{
     Departure, JobProgress, JobRecord, ParticipantInfo, ParticipantKind, Profile, RoomInfo,
@@ -75,6 +77,8 @@ pub(crate) struct Dispatches {
     dialled_calls: u64,
     /// Whether an agent has placed a call, even one whose dispatch was withdrawn since.
     has_agent_dialled: bool,
+    /// Whether an agent that must not restart has been lost with the room's former node, and has left no job.
+    has_lost_agent: bool,
 }
 
 impl Dispatches {
@@ -120,6 +124,34 @@ impl Dispatches {
             .any(|job| job.progress == JobProgress::Started)
     }
 
+    /// Why the room lacks the agent that it has requested. `None` while one is there or on its way, and if all have
+    /// finished their work.
+    pub(crate) fn missing_agent(&self) -> Option<ReasonCode> {
+        let mut has_failed = self.has_lost_agent;
+        let mut is_waiting = false;
+        for job in &self.jobs {
+            match job.progress {
+                JobProgress::Started | JobProgress::Leaving => return None,
+                // Workers without a name are offered every room, also those that expect no agent.
+                JobProgress::Waiting => {
+                    is_waiting |= job.assignment.is_some() || self.is_named(job)
+                }
+                JobProgress::Failed => has_failed = true,
+                JobProgress::Succeeded => {}
+            }
+        }
+        if is_waiting {
+            return Some(ReasonCode::NoAgentWorker);
+        }
+        has_failed.then_some(ReasonCode::AgentFailed)
+    }
+
+    fn is_named(&self, job: &JobRecord) -> bool {
+        self.all
+            .iter()
+            .any(|one| one.id == job.dispatch && !one.agent.agent_name.is_empty())
+    }
+
     /// Takes all dispatches and jobs of a room that was handed over.
     pub(crate) fn adopt(&mut self, dispatches: &[Arc<Dispatch>], jobs: &[JobRecord]) {
         for dispatch in dispatches {
@@ -144,6 +176,8 @@ impl Dispatches {
             // started its one agent after the room was last saved.
             if is_assigned || dispatch.agent.restart_policy != Dispatch::RESTART_NEVER {
                 self.add_with_jobs(dispatch, jobs);
+            } else {
+                self.has_lost_agent = true;
             }
         }
     }
@@ -174,6 +208,7 @@ impl Dispatches {
         id: DispatchId,
         created_at: Timestamp,
     ) {
+        self.has_lost_agent = false;
         let first = self.all.first().map(|first| first.agent.clone());
         self.all
             .retain(|dispatch| Some(&*dispatch.agent.agent_name) == agent_name);

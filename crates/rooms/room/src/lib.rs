@@ -40,8 +40,9 @@ pub use output::{MediaPath, Notification, Output};
 pub use playback_rate::PlaybackRate;
 pub use profile::{ClientFeatures, ParticipantKind, Permissions, Profile, Publishing, Reception};
 pub use room::{
-    BRIDGE_TIMEOUT, JoinError, MAX_TRACKS, ParticipantChange, PublishError, Room, Subject,
-    SubscribeError, UnknownParticipant, UnknownTrack,
+    BRIDGE_TIMEOUT, FAILED_AGENT_TIMEOUT, JoinError, MAX_TRACKS, NO_WORKER_TIMEOUT,
+    ParticipantChange, PublishError, Room, Subject, SubscribeError, UnknownParticipant,
+    UnknownTrack,
 };
 pub use saved::{Restrictions, SavedParticipant, SavedRoom};
 pub use timeouts::Timeouts;

@@ -6,7 +6,9 @@
 
 use std::collections::VecDeque;
 
-use tandem_model::{Attributes, OtherParty, ParticipantSid, Q850Cause, TrackId, VoiceRole};
+use tandem_model::{
+    Attributes, OtherParty, ParticipantSid, Q850Cause, ReasonCode, TrackId, VoiceRole,
+};
 
 use crate::{Departure, LifecycleEvent, ParticipantInfo, RemovalReason};
 
@@ -70,6 +72,9 @@ pub enum Notification {
     EncryptedAudio,
     /// The agent of a caller with a wait policy has left. [`Self::Heard`] may follow again.
     Unattended,
+    /// The phone is alone, and no agent is coming: that has failed for good, or no worker takes its job. Repeated while
+    /// this lasts.
+    Abandoned(ReasonCode),
     /// The other party has left the bridge of a call that outlasts it.
     BridgeEnded,
     /// The other party leaves the bridge, and its peer has sent this cause. Precedes the end of the bridge.

@@ -339,8 +339,8 @@ impl HostedRoom {
         self.router.adopt(participant, is_muted);
     }
 
-    /// Ends the room if its timeout has passed. Also handles overdue arrivals and broken bridges. A room with none of
-    /// these is not updated, so that it does not count as changed.
+    /// Ends the room if its timeout has passed. Also handles overdue arrivals, broken bridges and abandoned phones. A
+    /// room with none of these is not updated, so that it does not count as changed.
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         if self.state.is_over(now) {
             debug!(room = %self.state.sid(), "a room has been empty for its timeout");
@@ -350,6 +350,8 @@ impl HostedRoom {
             self.update(|room| room.handle_timeout(now));
         } else if self.state.has_broken_bridge() {
             debug!(room = %self.state.sid(), "a call waits for the other party of its bridge");
+            self.update(|room| room.handle_timeout(now));
+        } else if self.state.has_due_abandonment(now) {
             self.update(|room| room.handle_timeout(now));
         }
     }
@@ -523,6 +525,7 @@ impl HostedRoom {
             }
             Notification::OtherParty(state) => sink.room_event(RoomEvent::OtherParty(state)),
             Notification::Unattended => sink.room_event(RoomEvent::Unattended),
+            Notification::Abandoned(reason) => sink.room_event(RoomEvent::Abandoned(reason)),
             Notification::Removed { reason, attributes } => {
                 sink.last_attributes(&attributes);
                 sink.room_event(RoomEvent::Removed(reason));
@@ -561,6 +564,9 @@ impl HostedRoom {
                 debug!(%room, %participant, ?state, "the other party of a call has changed its state")
             }
             Notification::Unattended => debug!(%room, %participant, "a participant is unattended"),
+            Notification::Abandoned(reason) => {
+                debug!(%room, %participant, %reason, "a phone is alone, and no agent is coming")
+            }
             Notification::EncryptedAudio => {
                 debug!(%room, %participant, "a phone cannot hear an encrypted track");
             }

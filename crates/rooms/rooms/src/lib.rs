@@ -44,12 +44,12 @@ pub use router::{Bridge, Engines, RoomEngines};
 pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, Key, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
-    Audience, ClientFeatures, Departure, Dispatch, EndReason, Halt, JoinError, Lifecycle,
-    LifecycleEvent, MAX_TRACKS, MetadataLimit, ParticipantChange, ParticipantInfo, ParticipantKind,
-    Permissions, PlaybackRate, PublishError, Publishing, RemovalReason, Restrictions, RoomInfo,
-    RoomSnapshot, SavedParticipant, SavedRoom, Subject, SubscribeError, TooManyDispatches,
-    TrackFeatures, TrackInfo, TrackKind, TrackPermission, TrackSource, UnknownParticipant,
-    UnknownTrack,
+    Audience, ClientFeatures, Departure, Dispatch, EndReason, Halt, JobKind, JobProgress,
+    JobRecord, JoinError, Lifecycle, LifecycleEvent, MAX_TRACKS, MetadataLimit, ParticipantChange,
+    ParticipantInfo, ParticipantKind, Permissions, PlaybackRate, PublishError, Publishing,
+    RemovalReason, Restrictions, RoomInfo, RoomSnapshot, SavedParticipant, SavedRoom, Subject,
+    SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo, TrackKind, TrackPermission,
+    TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, MAX_PEERS, MediaKind, Offer, OfferedTrack, Offerer,

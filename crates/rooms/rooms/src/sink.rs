@@ -198,6 +198,9 @@ pub enum RoomEvent {
     Heard,
     /// The agent of a caller with a wait policy has left.
     Unattended,
+    /// The call is alone, and no agent is coming: that has failed for good, or no worker takes its job. Repeated while
+    /// this lasts.
+    Abandoned(ReasonCode),
     /// The other party has left this call's bridge (calls that end together), but this call is marked to stay in the
     /// room.
     BridgeEnded,

@@ -201,6 +201,7 @@ impl ParticipantSink for Inbox {
             RoomEvent::Removed(_) => self.post(RoomNotice::Ended(StreamEvent::Removed)),
             RoomEvent::Heard
             | RoomEvent::Unattended
+            | RoomEvent::Abandoned(_)
             | RoomEvent::Recorded
             | RoomEvent::Speech(_)
             | RoomEvent::BridgeEnded

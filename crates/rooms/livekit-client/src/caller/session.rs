@@ -37,6 +37,9 @@ const TICK: Duration = Duration::from_millis(100);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a session outlasts its media. The server closes both at once, and the reason arrives by signalling.
 const LEAVE_DELAY: Duration = Duration::from_secs(2);
+/// How long a caller is alone after its agent has been lost, before its gateway is told. LiveKit's SDKs wait up to 7 s
+/// between two attempts to return.
+const LOST_AGENT_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// One participation in a room. A caller that joins again has a new one.
 pub(crate) struct Session<'a> {
@@ -55,6 +58,8 @@ pub(crate) struct Session<'a> {
     expects_full_roster: bool,
     /// Whether the track is muted because the call is on hold.
     shows_hold: bool,
+    /// When the caller counts as abandoned, if it stays alone. `None` unless its last agent has been lost.
+    abandoned_at: Option<Instant>,
 }
 
 impl<'a> Session<'a> {
@@ -74,6 +79,7 @@ impl<'a> Session<'a> {
             media_deadline: Some(Instant::now() + CONNECT_TIMEOUT),
             expects_full_roster: false,
             shows_hold: false,
+            abandoned_at: None,
             caller,
         };
         let Err(end) = session.serve().await;
@@ -123,8 +129,22 @@ impl<'a> Session<'a> {
             let is_alone = !self.has_company();
             self.agents
                 .tick(self.caller, &mut self.connection, is_alone, now);
+            self.report_abandonment(now);
         }
         Ok(())
+    }
+
+    fn report_abandonment(&mut self, now: Instant) {
+        let Some(at) = &mut self.abandoned_at else {
+            return;
+        };
+        if !self.roster.is_empty() {
+            *at = now + LOST_AGENT_TIMEOUT;
+        } else if *at <= now {
+            *at = now + LOST_AGENT_TIMEOUT;
+            self.caller
+                .report(RoomEvent::Abandoned(ReasonCode::AgentFailed));
+        }
     }
 
     fn handle_change(&mut self, change: Option<Change>) -> Result<(), End> {
@@ -226,6 +246,10 @@ impl<'a> Session<'a> {
             let Ok(sid) = ParticipantSid::try_new(&info.sid) else {
                 continue;
             };
+            if info.kind() == Kind::Agent {
+                let is_lost = info.state() == State::Disconnected && from_wire::has_failed(&info);
+                self.abandoned_at = is_lost.then(|| now + LOST_AGENT_TIMEOUT);
+            }
             if info.state() == State::Disconnected {
                 tracing::debug!(call = self.caller.call_id(), %sid, reason = ?info.disconnect_reason(), "a participant has left");
                 self.remove_participant(&sid, from_wire::has_failed(&info), now);

@@ -77,11 +77,36 @@ impl Room {
     }
 
     /// Remembers a call that has left its bridge, in case its other party is between two gateways.
-    pub(super) fn note_ended_call(&mut self, call: &str) {
+    fn note_ended_call(&mut self, call: &str) {
         if self.ended_calls.len() >= MAX_ENDED_CALLS {
             self.ended_calls.pop_front();
         }
         self.ended_calls.push_back(call.into());
+    }
+
+    /// Notes that a call has left its bridge, or has joined another one, as for its next `<Dial>`.
+    pub(super) fn note_bridge_change(&mut self, index: usize) {
+        let participant = &self.participants[index];
+        let Some(call) = participant.call_id().map(str::to_owned) else {
+            return;
+        };
+        if participant.bridge().is_some() {
+            self.ended_calls.retain(|ended| **ended != *call);
+        } else {
+            self.note_ended_call(&call);
+        }
+    }
+
+    /// The bridge of a callee whose caller is known to have left it. A caller that is only absent may be on its way from
+    /// the room's former node, or from a gateway that has failed, and gets [`BRIDGE_TIMEOUT`].
+    pub(super) fn deserted_bridge(&self, index: usize) -> Option<String> {
+        let callee = &self.participants[index];
+        let bridge = callee.bridge()?;
+        let caller = callee.bridged_call()?;
+        let is_outside =
+            |one: &Participant| one.call_id() == Some(caller) && one.bridge() != Some(bridge);
+        (self.has_ended(caller) || self.participants.iter().any(is_outside))
+            .then(|| bridge.to_owned())
     }
 
     /// Whether a call has left its bridge and the room. A call that is still in the room may be about to join another
@@ -104,10 +129,19 @@ impl Room {
         }
     }
 
-    /// Lets the other party of a call stay without it, because the call is about to leave the room on purpose.
+    /// Lets the other party of a call stay without it, because the call is about to leave the room on purpose. If it is
+    /// a referrer, that party waits for its transfer target instead.
     pub(super) fn unpair(&mut self, index: usize) {
+        let leaving = &self.participants[index];
+        let target = self
+            .participants
+            .iter()
+            .find(|one| one.is_referred_by(leaving) && one.bridge() == leaving.bridge())
+            .and_then(Participant::call_id)
+            .unwrap_or_default()
+            .to_owned();
         for other in self.other_parties(index) {
-            self.set_bridged_call(other, "");
+            self.set_bridged_call(other, &target);
         }
     }
 

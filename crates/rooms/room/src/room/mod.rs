@@ -5,6 +5,7 @@
 //! agent. The *observer* receives the room's lifecycle events, for webhooks (`report.rs`). `media.rs` connects the
 //! tracks, and `moves.rs` continues a room on another node.
 
+mod abandonment;
 mod bridges;
 mod conference;
 mod listeners;
@@ -24,11 +25,13 @@ use tandem_model::{
     attribute,
 };
 
+pub use abandonment::{FAILED_AGENT_TIMEOUT, NO_WORKER_TIMEOUT};
 pub use bridges::BRIDGE_TIMEOUT;
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
 pub use size::ParticipantChange;
 pub use subject::Subject;
 
+use self::abandonment::Abandonment;
 use crate::arrivals::Arrivals;
 use crate::dispatch::Dispatches;
 use crate::output::Outputs;
@@ -47,6 +50,8 @@ pub struct Room {
     sid: RoomSid,
     name: RoomName,
     created_at: Timestamp,
+    /// When this node has opened or adopted the room.
+    opened_at: Instant,
     metadata: Box<str>,
     /// 0 means no limit.
     max_participants: u32,
@@ -69,6 +74,7 @@ pub struct Room {
     halted_recordings: HaltedRecordings,
     /// The last calls that have left their bridges.
     ended_calls: VecDeque<Box<str>>,
+    abandonment: Option<Abandonment>,
     /// `None` while a participant other than an agent or a recorder is in the room.
     empty_since: Option<Instant>,
     /// Whether a participant that is not dependent has ever joined.
@@ -125,6 +131,7 @@ impl Room {
             sid,
             name,
             created_at,
+            opened_at: now,
             metadata: config.metadata.clone(),
             max_participants: config.max_participants,
             timeouts: Timeouts::from_config(config, defaults),
@@ -139,6 +146,7 @@ impl Room {
             known_subjects: BTreeSet::new(),
             halted_recordings: HaltedRecordings::default(),
             ended_calls: VecDeque::new(),
+            abandonment: None,
             empty_since: Some(now),
             has_been_entered: false,
             has_had_client_track: false,
@@ -313,13 +321,8 @@ impl Room {
         }
         // A callee that has rung in the room joins its bridge with the answer. Its caller may have hung up by then.
         let has_answered = changes.contains(&(attribute::EARLY_MEDIA_FOR, ""));
-        let joined = participant
-            .bridge()
-            .filter(|_| has_answered)
-            .map(str::to_owned);
-        let has_ended = left.is_some() && participant.bridge().is_none();
-        if has_ended && let Some(call) = participant.call_id().map(str::to_owned) {
-            self.note_ended_call(&call);
+        if has_other_bridge {
+            self.note_bridge_change(index);
         }
         if has_withdrawn_recording {
             self.forget_halts_of_call(index);
@@ -333,7 +336,8 @@ impl Room {
         if let Some(bridge) = &left {
             self.pass_on_cause(index, bridge);
         }
-        self.end_bridge_if_alone(left.or(joined).as_deref());
+        let deserted = has_answered.then(|| self.deserted_bridge(index)).flatten();
+        self.end_bridge_if_alone(left.or(deserted).as_deref());
         Ok(())
     }
 
@@ -368,12 +372,13 @@ impl Room {
         }
     }
 
-    /// Gives up expected participants that are overdue, and ends bridges whose other party has been missing for too
-    /// long. Then ends the room if it has been empty for its timeout, and removes the agents and recorders that are
-    /// left.
+    /// Gives up expected participants that are overdue, ends bridges whose other party has been missing for too long,
+    /// and notifies a phone whose agent is not coming. Then ends the room if it has been empty for its timeout, and
+    /// removes the agents and recorders that are left.
     pub fn handle_timeout(&mut self, now: Instant) {
         self.give_up_overdue(now);
         self.end_broken_bridges(now);
+        self.notify_abandoned(now);
         let is_deserted = self.participants.iter().all(Participant::is_dependent);
         if is_deserted && self.expected_people().next().is_none() {
             self.empty_since.get_or_insert(now);

@@ -172,3 +172,94 @@ fn call_that_outlasts_its_bridge_is_told_until_it_leaves_that() {
         .expect("known");
     assert!(!room.room.has_broken_bridge());
 }
+
+/// A callee that rings in the room, and joins its bridge with the answer.
+fn ringing_callee() -> Profile {
+    let mut callee = leg(2, "callee");
+    callee.attributes.remove(attribute::BRIDGE_ID);
+    callee
+        .attributes
+        .insert(attribute::BRIDGED_CALL_ID.into(), "caller".into());
+    callee
+}
+
+fn set(room: &mut Observed, id: usize, changes: &[(&str, &str)]) {
+    room.change(|room| room.set_attributes(&sid(id), changes))
+        .expect("known");
+}
+
+/// Returns whether the callee is still in the room.
+fn answer(room: &mut Observed) -> bool {
+    let changes = [
+        (attribute::EARLY_MEDIA_FOR, ""),
+        (attribute::BRIDGE_ID, "b"),
+    ];
+    set(room, 2, &changes);
+    has_callee(room)
+}
+
+fn has_callee(room: &Observed) -> bool {
+    room.room.identity(&sid(2)).is_some()
+}
+
+#[test]
+fn callee_that_answers_in_a_new_room_waits_for_its_caller() {
+    for does_caller_follow in [true, false] {
+        let mut room = room_with([ringing_callee()]);
+        assert!(answer(&mut room));
+        room.wait(SECOND);
+        room.wait(BRIDGE_TIMEOUT - SECOND);
+        assert!(has_callee(&room));
+        if does_caller_follow {
+            room.join(leg(1, "caller"), vec![audio(1)]).expect("joined");
+        }
+        room.wait(SECOND);
+        assert_eq!(has_callee(&room), does_caller_follow);
+    }
+}
+
+#[test]
+fn callee_that_answers_after_its_caller_has_ended_is_hung_up() {
+    let mut room = room_with([leg(1, "caller"), ringing_callee()]);
+    set(&mut room, 1, &[(attribute::BRIDGE_ID, "")]);
+    room.leave(&sid(1));
+    assert!(!answer(&mut room));
+
+    let mut room = room_with([ringing_callee()]);
+    let now = room.now;
+    room.change(|room| room.leave_bridge("b", "caller", now));
+    assert!(!answer(&mut room));
+}
+
+#[test]
+fn callee_that_answers_after_its_caller_has_dialled_another_is_hung_up() {
+    let mut room = room_with([leg(1, "caller"), ringing_callee()]);
+    set(&mut room, 1, &[(attribute::BRIDGE_ID, "next")]);
+    assert!(!answer(&mut room));
+}
+
+#[test]
+fn end_of_an_earlier_dial_is_not_that_of_its_caller() {
+    let mut room = room_with([leg(1, "caller"), ringing_callee()]);
+    set(&mut room, 1, &[(attribute::BRIDGE_ID, "")]);
+    set(&mut room, 1, &[(attribute::BRIDGE_ID, "b")]);
+    let now = room.now;
+    room.change(|room| room.leave(&sid(1), Departure::Rejoining, now));
+    assert!(answer(&mut room));
+}
+
+#[test]
+fn transferred_party_ends_if_its_target_is_lost_after_the_referrer_has_left() {
+    let mut target = leg(2, "target");
+    target
+        .attributes
+        .insert(attribute::REFERRER_CALL_ID.into(), "referrer".into());
+    let mut room = room_with([leg(1, "caller"), target, leg(3, "referrer")]);
+    set(&mut room, 3, &[(attribute::BRIDGED_CALL_ID, "")]);
+    room.leave(&sid(3));
+    room.wait(BRIDGE_TIMEOUT);
+    assert!(has_caller(&room));
+    lose_callee(&mut room);
+    room.wait(BRIDGE_TIMEOUT);
+    assert!(!has_caller(&room));
+}

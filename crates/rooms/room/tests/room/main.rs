@@ -1,5 +1,6 @@
 //! Participants, tracks and timeouts of one room.
 
+mod abandonment;
 mod bridges;
 mod conferences;
 mod halts;

@@ -200,6 +200,7 @@ pub(crate) fn event(message: wire::RoomNotice) -> Option<RoomEvent> {
     match message.notice? {
         Notice::Heard(_) => Some(RoomEvent::Heard),
         Notice::Unattended(_) => Some(RoomEvent::Unattended),
+        Notice::Abandoned(code) => ReasonCode::of_code(&code).map(RoomEvent::Abandoned),
         Notice::BridgeEnded(_) => Some(RoomEvent::BridgeEnded),
         Notice::OtherPartyCause(cause) => Q850Cause::new(cause).map(RoomEvent::OtherPartyCause),
         Notice::OtherParty(state) => Some(RoomEvent::OtherParty(other_party(state))),

@@ -29,7 +29,7 @@ use super::client::{LocalParticipant, locked};
 use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::service::DELIVERED;
 use super::{
-    Change, ENTER_TIMEOUT, LocalNode, ParticipantLink, REQUEST_TIMEOUT, RelayedAudio,
+    Change, Cluster, ENTER_TIMEOUT, LocalNode, ParticipantLink, REQUEST_TIMEOUT, RelayedAudio,
     RemoteParticipant, from_wire, speech, to_wire,
 };
 use crate::hosted_room::Gathering;
@@ -90,6 +90,8 @@ pub(super) struct JoinTask {
     here: Arc<Mutex<Option<LocalParticipant>>>,
     /// Attributes that are on their way to the room's node.
     unconfirmed: Vec<(String, String)>,
+    /// The call's last bridge, until the room has confirmed that the call has left it.
+    bridge: Option<Box<str>>,
     /// Why the call has ended.
     departure: Departure,
 }
@@ -148,6 +150,7 @@ impl JoinTask {
             link,
             local: Arc::clone(local),
             rooms: rooms.clone(),
+            bridge: join.attributes.get(attribute::BRIDGE_ID).cloned(),
             join,
             requested_at: Instant::now(),
             audio,
@@ -177,6 +180,7 @@ impl JoinTask {
             Err(last) = self.stay(&mut stream, joining) => return self.join.sink.room_event(last),
         }
         self.send_last_attributes(stream.as_ref()).await;
+        self.leave_former_bridge();
         // The end of the stream alone would look like a failure of this node.
         if let Some(stream) = stream {
             self.send_change(&stream, Change::Depart(self.departure))
@@ -204,20 +208,19 @@ impl JoinTask {
     /// Delivers the attributes that the call has set just before its end. They take the call out of its bridge, which
     /// makes the room hang up the other party.
     async fn send_last_attributes(&mut self, stream: Option<&RoomStream>) {
-        let mut last = std::mem::take(&mut self.unconfirmed);
         while let Ok(change) = self.link.changes.try_recv() {
             match change {
                 Change::Attributes(pairs) => {
                     // Changes share a request, unless one would hide another. The room must see that a callee has joined
                     // its bridge before it has left it.
-                    let is_waiting = |name: &String| last.iter().any(|(other, _)| other == name);
+                    let is_waiting =
+                        |name: &String| self.unconfirmed.iter().any(|(other, _)| other == name);
                     if pairs.iter().any(|(name, _)| is_waiting(name))
                         && let Some(stream) = stream
                     {
-                        let earlier = std::mem::take(&mut last);
-                        self.send_change(stream, Change::Attributes(earlier)).await;
+                        self.send_attributes(stream).await;
                     }
-                    last.extend(pairs);
+                    self.queue_attributes(pairs);
                 }
                 Change::Depart(reason) => self.departure = reason,
                 Change::Key(_)
@@ -227,9 +230,57 @@ impl JoinTask {
                 | Change::Redispatch(_) => {}
             }
         }
-        if let Some(stream) = stream.filter(|_| !last.is_empty()) {
-            self.send_change(stream, Change::Attributes(last)).await;
+        if let Some(stream) = stream {
+            self.send_attributes(stream).await;
         }
+    }
+
+    fn queue_attributes(&mut self, pairs: Vec<(String, String)>) {
+        for (name, value) in pairs {
+            if name == attribute::BRIDGE_ID && !value.is_empty() {
+                self.bridge = Some(value.as_str().into());
+            }
+            self.unconfirmed.retain(|(other, _)| *other != name);
+            self.unconfirmed.push((name, value));
+        }
+    }
+
+    /// Sends the unconfirmed attributes. After a failure they go with the next ones, or after the next join.
+    async fn send_attributes(&mut self, stream: &RoomStream) {
+        let pairs = self.unconfirmed.clone();
+        if pairs.is_empty() || !self.send_change(stream, Change::Attributes(pairs)).await {
+            return;
+        }
+        let has_left_bridge = self
+            .unconfirmed
+            .drain(..)
+            .any(|(name, value)| name == attribute::BRIDGE_ID && value.is_empty());
+        // A room that has moved passes nothing on to its next node.
+        if has_left_bridge && self.destination().is_none() {
+            self.bridge = None;
+        }
+    }
+
+    /// Ends the other party of a bridge that the call has left while it had no room. The next room has never seen the
+    /// call in that bridge, and would wait for it.
+    fn leave_former_bridge(&mut self) {
+        let current = self.link.attributes().get(attribute::BRIDGE_ID).cloned();
+        let has_left = self.has_entered && self.bridge != current;
+        let (Some(bridge), Some(call)) = (
+            self.bridge.take_if(|_| has_left),
+            self.join.attributes.get(attribute::CALL_ID).cloned(),
+        ) else {
+            return;
+        };
+        let cluster = Cluster {
+            rooms: self.rooms.clone(),
+            local: Some(Arc::clone(&self.local)),
+            backend: None,
+        };
+        let room = self.join.room.clone();
+        self.local
+            .runtime
+            .spawn(async move { cluster.end_bridge(&room, &bridge, &call).await });
     }
 
     /// Keeps the caller in its room. `joining` is the span of the first search. The error is the caller's last event.
@@ -251,9 +302,12 @@ impl JoinTask {
                 Some(joined) => joined,
                 None => self.find_room().instrument(span).await?,
             };
+            self.leave_former_bridge();
             let stream = match joined {
                 JoinedRoom::Here(handle) => {
                     *current = None;
+                    // From now on, changes reach the room at once.
+                    self.bridge = None;
                     self.stay_here(&handle);
                     return Ok(());
                 }
@@ -414,6 +468,8 @@ impl JoinTask {
             "a caller has joined a room on another node"
         );
         self.report_entry(stream.entered.heard);
+        // A node that still has the participant ignores the attributes of the join.
+        self.send_attributes(stream).await;
         loop {
             tokio::select! {
                 notice = stream.notices.message() => match notice {
@@ -431,9 +487,8 @@ impl JoinTask {
                     // The handle is dropped next, and `run` leaves the room.
                     Change::Depart(reason) => self.departure = reason,
                     Change::Attributes(pairs) => {
-                        self.unconfirmed.clone_from(&pairs);
-                        self.send_change(stream, Change::Attributes(pairs)).await;
-                        self.unconfirmed.clear();
+                        self.queue_attributes(pairs);
+                        self.send_attributes(stream).await;
                     }
                     Change::Key(_) | Change::Packet(_) | Change::Broadcast(..) | Change::Agents(..) | Change::Redispatch(_) => {
                         self.send_change(stream, change).await;
@@ -535,7 +590,8 @@ impl JoinTask {
         }
     }
 
-    async fn send_change(&self, stream: &RoomStream, change: Change) {
+    /// Returns whether the room's node has confirmed the change.
+    async fn send_change(&self, stream: &RoomStream, change: Change) -> bool {
         let session = stream.session;
         let send = |channel| async move {
             let mut client = RoomsClient::new(channel);
@@ -603,9 +659,11 @@ impl JoinTask {
             .local
             .peers
             .call_within(stream.node.id, REQUEST_TIMEOUT, send);
-        if sent.await.is_err() {
+        let is_confirmed = sent.await.is_ok();
+        if !is_confirmed {
             tracing::warn!("attributes, a key or the fallback of a caller did not reach the room");
         }
+        is_confirmed
     }
 
     /// Repeats the search for [`JOIN_TIMEOUT`], because nodes that have just started do not know each other yet.

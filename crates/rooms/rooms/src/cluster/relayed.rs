@@ -393,6 +393,7 @@ impl RelayedParticipant {
                 self.is_heard = false;
                 Notice::Unattended(wire::Done {})
             }
+            ParticipantEvent::Abandoned(reason) => Notice::Abandoned(reason.code().into()),
             ParticipantEvent::Speech(event) => Notice::Speech(speech::to_wire(event)),
             ParticipantEvent::Agent(name) => Notice::Agent(name),
             ParticipantEvent::BridgeEnded => Notice::BridgeEnded(wire::Done {}),
@@ -470,6 +471,7 @@ enum ParticipantEvent {
     Rpc(Arc<Data>),
     Heard,
     Unattended,
+    Abandoned(ReasonCode),
     BridgeEnded,
     OtherPartyCause(Q850Cause),
     OtherParty(OtherParty),
@@ -506,7 +508,9 @@ impl ParticipantSink for EventForwarder {
             }
             RoomEvent::OtherParty(state) => self.forward(ParticipantEvent::OtherParty(state)),
             RoomEvent::Recorded => self.forward(ParticipantEvent::Recorded),
-            RoomEvent::Fault(_) if self.0.capacity() <= RESERVED_NOTICES => {}
+            RoomEvent::Fault(_) | RoomEvent::Abandoned(_)
+                if self.0.capacity() <= RESERVED_NOTICES => {}
+            RoomEvent::Abandoned(reason) => self.forward(ParticipantEvent::Abandoned(reason)),
             RoomEvent::Fault(reason) => self.forward(ParticipantEvent::Fault(reason)),
             RoomEvent::Removed(why) => self.forward(ParticipantEvent::Removed(why)),
             RoomEvent::Entered { .. }

@@ -6,6 +6,7 @@
 
 use std::future::Future;
 use std::sync::Arc;
+use std::time::Duration;
 
 use tandem_model::{ProjectId, Residency, RoomConfig, RoomName, Timestamp};
 use tandem_peers::PeerChannel;
@@ -25,6 +26,9 @@ use crate::{
 
 /// Redirects followed from one node to another.
 const MAX_REDIRECTS: usize = 3;
+/// How often the other party of an ended call is sought. It may be on its way into the room, or a failed transfer target on its way out.
+const BRIDGE_SEARCHES: usize = 5;
+const BRIDGE_SEARCH_PAUSE: Duration = Duration::from_secs(1);
 
 /// The node that hosts the room, or is to create it, does not answer. The request may have been carried out.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -300,11 +304,20 @@ impl Cluster {
     }
 
     /// Takes a call out of its bridge (calls that end together) after the call has ended outside its room. That hangs
-    /// up the other party. Returns `false` if the request should be repeated.
-    ///
-    /// # Errors
-    /// [`NodeUnreachable`].
-    pub async fn leave_bridge(
+    /// up the other party. If it fails, the room ends that party after a timeout.
+    pub async fn end_bridge(&self, name: &RoomName, bridge: &str, call: &str) {
+        for _ in 0..BRIDGE_SEARCHES {
+            match self.leave_bridge(name, bridge, call).await {
+                Ok(true) => return,
+                Ok(false) => {}
+                Err(error) => tracing::debug!(%error, "the room of a bridge does not answer"),
+            }
+            tokio::time::sleep(BRIDGE_SEARCH_PAUSE).await;
+        }
+    }
+
+    /// Returns `false` if the request should be repeated.
+    async fn leave_bridge(
         &self,
         name: &RoomName,
         bridge: &str,

@@ -3,7 +3,7 @@
 //! A *checkpoint* is that state: a participant and the settings of its room. An *instance* is one life of a room on
 //! some node. A name has a new instance after the loss of its node, and may have two at once after a partition.
 
-use tandem_model::RoomName;
+use tandem_model::{Attributes, RoomName, attribute};
 use tandem_room::{Room, SavedParticipant};
 use tokio::sync::watch;
 
@@ -53,14 +53,9 @@ impl Rooms {
         if (&current.name, &current.metadata) != (&former.name, &former.metadata) {
             self.set_description(handle, &former.name, &former.metadata);
         }
-        if current.attributes != former.attributes {
-            // Attributes are merged, and an empty value removes one. So all are cleared before the former ones are set.
-            let cleared = current.attributes.keys().map(|name| (&**name, ""));
-            let set = former
-                .attributes
-                .iter()
-                .map(|(name, value)| (&**name, &**value));
-            self.set_attributes(handle, &cleared.chain(set).collect::<Vec<_>>());
+        let changes = restoring_changes(&current.attributes, &former.attributes);
+        if !changes.is_empty() {
+            self.set_attributes(handle, &changes);
         }
         self.change(&handle.room, |room| {
             room.update(|room| complete_settings(room, checkpoint))
@@ -95,6 +90,27 @@ impl Rooms {
             sink.room_moved(checkpoint);
         }
     }
+}
+
+/// The changes that give a participant its former attributes. An empty value removes one.
+fn restoring_changes<'a>(
+    current: &'a Attributes,
+    former: &'a Attributes,
+) -> Vec<(&'a str, &'a str)> {
+    let cleared = current
+        .keys()
+        .filter(|name| !former.contains_key(*name))
+        .map(|name| (&**name, ""));
+    let set = former
+        .iter()
+        .filter(|(name, value)| current.get(*name) != Some(value))
+        .map(|(name, value)| (&**name, &**value));
+    // The call may have met its other party at this join. Undoing that would let either stay without the other.
+    let of_room = [attribute::BRIDGED_CALL_ID, attribute::BRIDGE_WAIT_SECONDS];
+    cleared
+        .chain(set)
+        .filter(|(name, _)| !of_room.contains(name))
+        .collect()
 }
 
 /// Restores the metadata of a room that was opened again by a participant without a checkpoint, such as a browser.
