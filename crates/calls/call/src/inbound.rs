@@ -284,6 +284,8 @@ impl InboundCall {
             // Only outbound calls receive these.
             Input::Ringing | Input::EarlyMedia | Input::Answered | Input::UnusableAnswer(_) => {}
             Input::Refused(_) | Input::DtmfSent | Input::Connect => {}
+            // A caller has chosen to call, and decides how long to wait.
+            Input::Abandoned(_) => {}
         }
     }
 
@@ -459,9 +461,12 @@ impl InboundCall {
             {
                 self.callees = Callees::PausingUntil(now + RING_PAUSE);
             }
-            // The caller has waited with music, and talks to an agent or a person by now.
-            RingOutcome::Failed(..) if is_heard && self.is_answered() && self.wait.has_policy() => {
-            }
+            // The caller has waited with music, and talks to an agent or a person by now. Or the callee that a former
+            // gateway has called has answered after all.
+            RingOutcome::Failed(..)
+                if is_heard
+                    && self.is_answered()
+                    && (self.wait.has_policy() || self.is_repeated_ring) => {}
             RingOutcome::Failed(status, reason) => self.end(status, reason),
         }
     }

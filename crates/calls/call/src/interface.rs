@@ -19,6 +19,9 @@ pub enum Input {
     Heard,
     /// The caller's agent has left the room.
     Unattended,
+    /// The peer is alone in its room, because its agent has failed for good (`agent-failed`), or no worker takes the job
+    /// (`no-agent-worker`). May be repeated.
+    Abandoned(ReasonCode),
     /// The room could not be joined.
     NotEntered(ReasonCode),
     /// In place of entering the room, the gateway asks a routing callback. No 180 is sent until [`Input::Routed`], because

@@ -30,7 +30,7 @@ pub use liveness::Liveness;
 pub use outbound::{OutboundCall, OutboundConfig};
 pub use pending_transfer::{PendingStep, PendingTransfer, TransferredParty};
 pub use pin_entry::MAX_PIN_DIGITS;
-pub use referral::{Referral, ReferralStep};
+pub use referral::{Referral, ReferralStep, SavedReferral};
 pub use replaces::{NotReplaced, ReplacesTarget};
 pub use resumption::{Resumption, ResumptionStep};
 pub use tandem_model::CallStatus;

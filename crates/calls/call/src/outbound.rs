@@ -162,6 +162,7 @@ impl OutboundCall {
                 }
             }
             Input::BotFailed(reason) => self.on_bot_failed(reason, now),
+            Input::Abandoned(reason) => self.on_abandoned(reason, now),
             Input::End { reason, .. } => self.end(reason),
             // Only inbound calls receive these.
             Input::Cancelled | Input::Acked | Input::AnswerRequested => {}
@@ -278,6 +279,14 @@ impl OutboundCall {
             self.outputs.push_back(Output::FallBack);
         } else {
             self.end(reason);
+        }
+    }
+
+    /// A callee that is alone would be paid for until the call's maximum duration, if it is a machine.
+    fn on_abandoned(&mut self, reason: ReasonCode, now: Instant) {
+        let may_get_agent = reason == ReasonCode::NoAgentWorker;
+        if self.state == State::Active && !self.wait.goes_on(may_get_agent) {
+            self.on_bot_failed(reason, now);
         }
     }
 

@@ -25,6 +25,21 @@ struct Subscription<P> {
     awaits_last: bool,
     /// The other party of the peer, and the time at which the target has failed.
     party: Option<(P, Instant)>,
+    /// Whether another process has accepted the REFER.
+    is_inherited: bool,
+}
+
+/// The state from which another process continues a [`Referral`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SavedReferral {
+    /// See [`Referral::subscription_id`].
+    pub id: Option<u32>,
+    /// Whether the peer wants NOTIFYs.
+    pub notifies: bool,
+    /// The last status of the requested call.
+    pub status: u16,
+    /// The NOTIFY with the final status has no response yet.
+    pub awaits_last: bool,
 }
 
 /// An action for the gateway.
@@ -57,7 +72,60 @@ impl<P> Referral<P> {
             reported: 0,
             awaits_last: false,
             party: None,
+            is_inherited: false,
         }));
+    }
+
+    /// `None` before the first REFER.
+    #[must_use]
+    pub fn save(&self) -> Option<SavedReferral> {
+        self.last.as_ref().map(|last| SavedReferral {
+            id: last.id,
+            notifies: last.notifies,
+            status: last.reported,
+            awaits_last: last.awaits_last,
+        })
+    }
+
+    /// The referral of another process. Take [`Self::unfinished_step`] once the peer has accepted this one.
+    #[must_use]
+    pub fn inherited(saved: SavedReferral) -> Self {
+        let last = Subscription {
+            id: saved.id,
+            notifies: saved.notifies,
+            reported: saved.status,
+            awaits_last: saved.awaits_last,
+            party: None,
+            is_inherited: true,
+        };
+        Self {
+            last: Some(Box::new(last)),
+        }
+    }
+
+    /// Whether another process has accepted the last REFER.
+    #[must_use]
+    pub fn is_inherited(&self) -> bool {
+        self.last.as_ref().is_some_and(|last| last.is_inherited)
+    }
+
+    /// The step after the outcome that a former process has not completed.
+    #[must_use]
+    pub fn unfinished_step(&self) -> Option<ReferralStep> {
+        let last = self.last.as_ref()?;
+        if !last.awaits_last {
+            return last.release();
+        }
+        Some(ReferralStep::Notify {
+            status: last.reported,
+            is_last: true,
+        })
+    }
+
+    /// Whether the requested call was answered, and so has taken the peer's place.
+    #[must_use]
+    pub fn has_succeeded(&self) -> bool {
+        self.last.as_ref().and_then(|last| last.release()).is_some()
     }
 
     /// The `id` in the NOTIFYs. Absent for the first REFER of a dialog (RFC 3515 §2.4.6).

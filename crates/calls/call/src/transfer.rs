@@ -8,6 +8,8 @@ use std::time::{Duration, Instant};
 
 /// How long a transferred peer has to send BYE before we do.
 const BYE_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a transfer lasts at least after a take-over. The peer repeats a NOTIFY every 4 s (RFC 3261 §17.1.2.2).
+const RESUMED_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of requesters that wait for one transfer.
 const MAX_REQUESTERS: usize = 8;
 
@@ -20,6 +22,8 @@ pub struct Transfer<R> {
     target: Box<str>,
     requesters: Vec<R>,
     is_repeated: bool,
+    /// Whether another process has sent the REFER, and so gets its response.
+    is_inherited: bool,
     statuses: TransferStatuses,
     reported: Option<TransferProgress>,
     outputs: VecDeque<TransferOutput<R>>,
@@ -131,20 +135,45 @@ impl<R> Transfer<R> {
             target,
             requesters: vec![requester],
             is_repeated: false,
+            is_inherited: false,
             statuses: TransferStatuses::default(),
             reported: None,
             outputs: VecDeque::new(),
         }
     }
 
-    /// Goes on with a new transfer whose REFER another process has sent, and the peer has accepted. That process has
-    /// reported the progress so far.
-    pub fn resume(&mut self, statuses: TransferStatuses) {
-        if let State::Pending { is_accepted, .. } = &mut self.state {
-            *is_accepted = true;
+    /// A transfer that was not over at another process, with its [`Self::statuses`] and its [`Self::poll_timeout`]. That
+    /// process has reported the progress so far, and a success.
+    #[must_use]
+    pub fn inherited(
+        target: Box<str>,
+        requester: R,
+        statuses: TransferStatuses,
+        deadline: Instant,
+    ) -> Self {
+        let state = match statuses.notify {
+            Some(200..=299) => State::Completed {
+                hangs_up_at: deadline,
+            },
+            _ => State::Pending {
+                is_accepted: statuses != TransferStatuses::default(),
+                gives_up_at: deadline,
+            },
+        };
+        Self {
+            state,
+            is_inherited: true,
+            statuses,
+            reported: statuses.notify.map(TransferProgress::from_status),
+            ..Self::new(target, requester, Duration::ZERO, deadline)
         }
-        self.statuses = statuses;
-        self.reported = statuses.notify.map(TransferProgress::from_status);
+    }
+
+    /// The peer of an inherited transfer has accepted this process. It gets time to repeat a report that the outage has lost.
+    pub fn resume(&mut self, now: Instant) {
+        if let State::Pending { gives_up_at, .. } = &mut self.state {
+            *gives_up_at = (*gives_up_at).max(now + RESUMED_TIMEOUT);
+        }
     }
 
     /// They stay as they are once the outcome is known.
@@ -183,7 +212,9 @@ impl<R> Transfer<R> {
             } => *status == 416 && *is_last,
             TransferInput::Unanswered | TransferInput::Repeated => false,
         };
-        may_object && !self.is_repeated && matches!(self.state, State::Pending { .. })
+        // Only the process that has sent the REFER knows its header fields.
+        let may_repeat = !self.is_repeated && !self.is_inherited;
+        may_object && may_repeat && matches!(self.state, State::Pending { .. })
     }
 
     /// Handles an event. Does nothing once the outcome is known.
@@ -193,7 +224,10 @@ impl<R> Transfer<R> {
         };
         match input {
             TransferInput::Response(status, _) => self.statuses.refer = Some(status),
-            TransferInput::Notify { status, .. } => self.statuses.notify = Some(status),
+            TransferInput::Notify { status, .. } => {
+                self.statuses.notify = Some(status);
+                *is_accepted |= self.is_inherited;
+            }
             TransferInput::Repeated => self.statuses = TransferStatuses::default(),
             TransferInput::Unanswered => {}
         }
@@ -270,6 +304,12 @@ impl<R> Transfer<R> {
     #[must_use]
     pub fn is_over(&self) -> bool {
         self.state == State::Over
+    }
+
+    /// The requesters of a transfer that another process goes on with, or whose outcome nobody will learn.
+    #[must_use]
+    pub fn into_requesters(self) -> Vec<R> {
+        self.requesters
     }
 
     /// Ends the transfer of a call that has ended or has a new peer. Returns the outcome and its requesters, if there was

@@ -90,6 +90,12 @@ impl Wait {
         true
     }
 
+    /// Whether a peer that is alone has a reason to stay: its script serves it, a timeout decides, or it queues with
+    /// music for an agent that may still come.
+    pub(crate) fn goes_on(&self, may_get_agent: bool) -> bool {
+        self.is_suspended || self.deadline().is_some() || (self.has_music && may_get_agent)
+    }
+
     /// Ends the wait after this time from now, unless it has another timeout.
     pub(crate) fn limit(&mut self, timeout: Duration, now: Instant) {
         self.timeout.get_or_insert(timeout);

@@ -115,13 +115,17 @@ impl CallRecord {
         reason.blame_with_status(self.final_status.unwrap_or_default())
     }
 
-    /// Whether the call's agent has fallen silent, or has not come before the end.
+    /// Whether the call's agent has fallen silent, has failed for good, or has not come before the end.
     #[must_use]
     pub fn has_agent_failed(&self) -> bool {
         let has_waited = matches!(
             self.failure(),
             Some(
-                ReasonCode::AgentUnavailable | ReasonCode::RingingTimeout | ReasonCode::WaitTimeout
+                ReasonCode::AgentUnavailable
+                    | ReasonCode::AgentFailed
+                    | ReasonCode::NoAgentWorker
+                    | ReasonCode::RingingTimeout
+                    | ReasonCode::WaitTimeout
             )
         );
         (has_waited && self.details.agent.is_some())

@@ -501,6 +501,24 @@ fn resumed_caller_keeps_its_timeout_and_its_phones() {
 }
 
 #[test]
+fn resumed_caller_stays_with_a_callee_that_answers_late() {
+    for is_heard in [true, false] {
+        let now = Instant::now();
+        let mut script = Script {
+            call: InboundCall::resumed(CONFIG, now + CONFIG.max_duration),
+            now,
+        };
+        script.call.resume_callees(now, false);
+        script.after(Input::Entered { heard: false });
+        assert_eq!(script.wait(RING_PAUSE), [Output::RingCallees]);
+        if is_heard {
+            script.after(Input::Heard);
+        }
+        assert_eq!(script.after(BUSY).is_empty(), is_heard);
+    }
+}
+
+#[test]
 fn continued_call_begins_again_without_a_second_answer() {
     let mut script = queued(Some("agent"));
     script.after(BUSY);

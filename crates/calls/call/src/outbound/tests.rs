@@ -1,3 +1,5 @@
+use tandem_model::attribute;
+
 use super::*;
 
 fn config(sends_dtmf: bool) -> OutboundConfig {
@@ -181,4 +183,56 @@ fn callee_without_an_agent_follows_the_wait_policy() {
     assert_eq!(call.poll_timeout(), Some(now + timeout));
     call.handle_timeout(now + timeout);
     assert!(outputs(&mut call).contains(&Output::Hangup(ReasonCode::WaitTimeout)));
+}
+
+/// The outputs of an answered callee with these attributes, after its agent has left and `inputs` have followed.
+fn after_agent(attributes: &[(&str, &str)], inputs: &[Input]) -> Vec<Output> {
+    let (mut call, _) = after(false, &[]);
+    let attributes = attributes
+        .iter()
+        .map(|(name, value)| ((*name).into(), (*value).into()))
+        .collect();
+    if let Some(policy) = WaitPolicy::of(&attributes).expect("a policy") {
+        call.set_wait_policy(&policy);
+    }
+    let now = Instant::now();
+    for input in [ENTERED, Input::Heard, Input::Answered, Input::Unattended] {
+        call.handle_input(input, now);
+    }
+    outputs(&mut call);
+    for input in inputs {
+        call.handle_input(input.clone(), now);
+    }
+    outputs(&mut call)
+}
+
+#[test]
+fn abandoned_callee_is_hung_up_unless_it_has_a_reason_to_wait() {
+    use ReasonCode::{AgentFailed, NoAgentWorker};
+    let music = (attribute::WAIT_MUSIC, "default");
+    let timeout = (attribute::WAIT_TIMEOUT, "10s");
+    for (attributes, reason, is_hung_up) in [
+        (vec![], AgentFailed, true),
+        (vec![], NoAgentWorker, true),
+        (vec![music], AgentFailed, true),
+        (vec![music], NoAgentWorker, false),
+        (vec![timeout], AgentFailed, false),
+        (vec![timeout], NoAgentWorker, false),
+    ] {
+        let asked = after_agent(&attributes, &[Input::Abandoned(reason)]);
+        let has_bye = asked.contains(&Output::Hangup(reason));
+        assert_eq!(has_bye, is_hung_up, "{attributes:?} {reason}");
+    }
+    let in_script = [Input::SuspendWait(true), Input::Abandoned(AgentFailed)];
+    assert_eq!(after_agent(&[], &in_script), []);
+}
+
+#[test]
+fn abandoned_callee_turns_to_a_fallback_without_a_timeout() {
+    let policy = [
+        (attribute::WAIT_SILENCE, "15s"),
+        (attribute::WAIT_FALLBACK, "room:desk"),
+    ];
+    let asked = after_agent(&policy, &[Input::Abandoned(ReasonCode::AgentFailed)]);
+    assert_eq!(asked, [Output::FallBack]);
 }

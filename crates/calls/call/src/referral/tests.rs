@@ -101,6 +101,27 @@ fn next_refer_forgets_the_failure() {
     assert_eq!(referral.take_stranded_party(now), None);
 }
 
+#[test]
+fn next_process_completes_the_last_step() {
+    let inherited = |former: &Referral<&str>| {
+        Referral::<&str>::inherited(former.save().expect("a REFER has come"))
+    };
+    for (status, release) in [(200, Some(ReferralStep::Release)), (486, None)] {
+        let mut former = accepted(true);
+        former.accept(Some(3), true);
+        former.handle_status(180);
+        let mut next = inherited(&former);
+        assert_eq!(next.subscription_id(), Some(3));
+        assert_eq!(next.unfinished_step(), None);
+        assert_eq!(next.handle_status(status), notify(status, true));
+
+        former.handle_status(status);
+        assert_eq!(inherited(&former).unfinished_step(), notify(status, true));
+        former.handle_notify_response(Some(200));
+        assert_eq!(inherited(&former).unfinished_step(), release);
+    }
+}
+
 fn accepted(notifies: bool) -> Referral<&'static str> {
     let mut referral = Referral::default();
     referral.accept(Some(2), notifies);

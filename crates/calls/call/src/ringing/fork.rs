@@ -94,6 +94,11 @@ impl<S, B: PartialEq, E> Fork<S, B, E> {
             ForkInput::Answered(branch) => {
                 self.connecting = self.unsettled.iter().position(|other| *other == branch);
                 self.outputs.push_back(ForkOutput::Connect(branch));
+                // If the branch ends before it is connected, it reports no failure. Its own record has the cause.
+                if self.reason == ReasonCode::NotRegistered {
+                    self.reason = ReasonCode::OtherPartyHangup;
+                    self.error = None;
+                }
             }
             ForkInput::Connected(winner) => {
                 if let Some(position) = self.connecting {

@@ -72,12 +72,44 @@ fn hangup_while_the_target_rings_is_a_failure() {
 #[test]
 fn resumed_transfer_keeps_its_progress() {
     for (status, outcome) in [(100, CallEnded), (180, Abandoned)] {
-        let (former, _) = after(&[response(202), notify(status)]);
-        let (mut transfer, now) = after(&[]);
-        transfer.resume(former.statuses());
+        let (mut transfer, now) = inherited(&[response(202), notify(status)]);
         transfer.handle_input(notify(status), now);
         assert_eq!(outputs(&mut transfer), []);
         assert_eq!(transfer.end(), Some((outcome, vec![0])));
+    }
+}
+
+/// The transfer of a process that has had these inputs.
+fn inherited(inputs: &[TransferInput]) -> (Transfer<usize>, Instant) {
+    let (former, now) = after(inputs);
+    let deadline = former.poll_timeout().expect("it is not over");
+    let transfer = Transfer::inherited(TARGET.into(), 0, former.statuses(), deadline);
+    (transfer, now)
+}
+
+#[test]
+fn notify_stands_for_a_response_that_the_former_process_has_got() {
+    let (transfer, _) = inherited(&[]);
+    assert_eq!(transfer.end(), Some((CallGone, vec![0])));
+    let (mut transfer, now) = inherited(&[]);
+    transfer.handle_input(notify(100), now);
+    assert_eq!(transfer.end(), Some((CallEnded, vec![0])));
+}
+
+#[test]
+fn inherited_success_is_not_reported_again() {
+    let (mut transfer, now) = inherited(&[response(202), last(200)]);
+    transfer.handle_input(last(200), now);
+    transfer.handle_timeout(now + BYE_TIMEOUT);
+    assert_eq!(outputs(&mut transfer), [StopRingback, Hangup]);
+}
+
+#[test]
+fn inherited_transfer_keeps_its_timeout_unless_the_outage_has_used_that_up() {
+    for (outage, timeout) in [(MOMENT, TIMEOUT), (TIMEOUT, TIMEOUT + RESUMED_TIMEOUT)] {
+        let (mut transfer, now) = inherited(&[response(202)]);
+        transfer.resume(now + outage);
+        assert_eq!(transfer.poll_timeout(), Some(now + timeout));
     }
 }
 

@@ -38,6 +38,15 @@ fn others_ring_on_if_an_answer_cannot_be_connected() {
 }
 
 #[test]
+fn answer_that_cannot_be_connected_is_no_missing_phone() {
+    let reason = ReasonCode::OtherPartyHangup;
+    let mut fork = ringing(1, &["ann"]);
+    check(&mut fork, Answered("ann"), &[Connect("ann")]);
+    check(&mut fork, Idle, &[End(vec!["ann"], reason)]);
+    check(&mut fork, Idle, &[Report(Err((reason, None)))]);
+}
+
+#[test]
 fn branch_placed_after_the_answer_is_ended() {
     let mut fork = ringing(1, &["ann"]);
     check(&mut fork, Answered("ann"), &[Connect("ann")]);
