@@ -81,6 +81,11 @@ impl Phone {
         self.invite_with(cseq, more, "");
     }
 
+    /// Asks the node to call this URI in the phone's place (RFC 3515).
+    pub fn refer(&self, cseq: u32, target: &str) {
+        self.send(&self.request("REFER", cseq, &format!("Refer-To: <{target}>\r\n"), ""));
+    }
+
     /// Accepts the next REFER, and reports that its target has answered (RFC 3515 §2.4.5).
     pub fn follow_refer(&self, cseq: u32) {
         self.answer_refer("202 Accepted");

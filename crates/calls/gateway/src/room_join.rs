@@ -57,6 +57,7 @@ impl RoomJoin {
         match event {
             RoomEvent::Heard
             | RoomEvent::Unattended
+            | RoomEvent::Abandoned(_)
             | RoomEvent::OtherParty(_)
             | RoomEvent::Recorded
             | RoomEvent::Entered { .. }

@@ -126,6 +126,17 @@ impl Services {
         calls.update(call, |record| steps::end_transfer(record, status));
     }
 
+    /// Ends the transfers of a restored call whose outcome no process can learn any more.
+    pub(crate) fn fail_open_transfers(&self, call: &CallId) {
+        let mut has_failed = false;
+        self.plane.calls().update(call, |record| {
+            has_failed = steps::end_open_transfers(record);
+        });
+        if has_failed {
+            self.report_transfer(call, TransferStep::Failed);
+        }
+    }
+
     /// Reports a step of a call's transfer to webhooks.
     pub(crate) fn report_transfer(&self, call: &CallId, step: TransferStep) {
         tracing::debug!(%call, ?step, "a transfer takes a step");

@@ -28,6 +28,7 @@ mod health;
 mod history;
 mod hostile;
 mod injection;
+mod interrupted_transfers;
 mod ipv6;
 mod joining;
 mod keys;

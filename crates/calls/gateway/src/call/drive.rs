@@ -29,7 +29,7 @@ use super::part::Part;
 use super::room::{conference, redispatch};
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};
-use super::{beep, machine, next_hop};
+use super::{beep, machine, next_hop, transfer};
 use crate::command::ReferOutcome;
 use crate::forwarders::media_cookie;
 use crate::record;
@@ -89,6 +89,14 @@ impl LiveCall {
             return;
         }
         failover::advance(self, cx);
+        if self.closing.is_none() {
+            let transferred = self
+                .parts
+                .transfer
+                .advance(&self.media, cx.services, cx.now);
+            let dialled = ringing::advance(self, cx);
+            self.handle_inputs(transferred.into_iter().chain(dialled), cx.now);
+        }
         self.follow_refer(cx);
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
@@ -201,7 +209,7 @@ impl LiveCall {
     }
 
     fn set_timer(&mut self, cx: &mut CallContext<'_>) {
-        let is_transferring = self.parts.transfer.poll_timeout().is_some();
+        let is_transferring = self.parts.transfer.is_active();
         if self.hold.reported().is_some()
             || is_transferring
             || self.info.sensitive_inputs.is_active()
@@ -468,7 +476,7 @@ impl LiveCall {
         cx.calls.set_deadline(self.slot, &mut self.deadline, None);
         cx.calls.release(self.slot, &self.id);
         cx.services.usage.end(&self.id);
-        self.clean_up(cx, |call, cx| call.parts.transfer.end(cx.services));
+        self.clean_up(cx, |call, cx| transfer::end(call, reason, cx));
         let referrer = self.clean_up(cx, |call, cx| match &mut call.side {
             Side::Inbound(inbound) => {
                 if let Some(invite) = inbound.invite.take() {

@@ -12,6 +12,7 @@ use tandem_tasks::fail_point;
 use tandem_telemetry::instruments::TrunkSeries;
 
 use super::part::Part;
+use super::transfer::refer_in;
 use super::{
     CallContext, CallFailover, CallHold, CallPeer, CallScript, DialogSender, DtmfFilter,
     EndRequest, IncomingTransfer, LiveCall, LocalNode, NewCall, PartContext, Parts,
@@ -72,7 +73,7 @@ impl LiveCall {
         let mut restored = Self {
             peer: CallPeer::restore(&saved.peer, &mut call, node),
             requests: restore_requests(slot, saved, node.services),
-            script: CallScript::restore(saved.script.take(), has_begun_script),
+            referral: refer_in::restore(&saved.parts),
             // It keeps the session timer and the participant until the peer has accepted this process.
             failover,
             final_status: 200,
@@ -82,6 +83,7 @@ impl LiveCall {
         for part in restored.parts.iter_mut() {
             part.restore(saved, restored.began);
         }
+        restored.script = CallScript::restore(saved.script.take(), has_begun_script);
         let repeats = restored.profile().rings_again();
         if let Call::Inbound(inbound) = &mut restored.state_machine
             && let Some(offset) = saved.parts.ringing_since_ms
@@ -111,6 +113,7 @@ impl LiveCall {
             participant,
             parts,
             script,
+            referral,
             failover,
             began,
             // The record has these, or they follow from it.
@@ -119,10 +122,9 @@ impl LiveCall {
             final_status: _,
             // It follows from the attributes of the participant, and from its room.
             hold: _,
-            // Local, and over in seconds. A hand-over waits for a transfer, and passes an end on.
+            // Local, and over in seconds. A hand-over passes an end on.
             dtmf: _,
             end_request: _,
-            referral: _,
             // Local to this process.
             slot: _,
             join: _,
@@ -143,6 +145,7 @@ impl LiveCall {
         for part in parts.iter() {
             part.save(&mut saved, *began);
         }
+        refer_in::save(referral, &mut saved);
         failover.save(media, &mut saved);
         Some(SavedCall {
             dialog: side.dialog()?.save(),

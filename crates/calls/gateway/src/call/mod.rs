@@ -157,6 +157,7 @@ parts! {
         agent: agent::AgentMonitor,
         /// The last transfer of the peer, requested by an API client or a `<Refer>`.
         transfer: transfer::refer_out::OutgoingTransfer,
+        dial: ringing::dial::InterruptedDial,
         session: SessionRefresh,
         info_keys: media::info_keys::InfoKeys,
         incoming_data: info_data::IncomingData,

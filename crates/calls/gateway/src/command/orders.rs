@@ -9,7 +9,7 @@ use tandem_outbound::{
     ScriptRequest, SensitiveInputChange, SensitiveInputOutcome, TransferError, TransferRequest,
     Transferred,
 };
-use tandem_rooms::{Cluster, NodeUnreachable};
+use tandem_rooms::Cluster;
 use tandem_sip_io::{LookupResult, Resolver};
 use tandem_sip_proto::{Flow, ForkTarget, Invitation, ReferRequest, Replaces};
 use tokio::sync::oneshot;
@@ -213,11 +213,11 @@ impl RoomBridge {
         Some(Self::new(room.clone(), id.clone(), call.clone()))
     }
 
-    /// Takes the call out of the bridge, which ends the other party. Returns `false` if the request should be repeated.
-    pub(crate) async fn leave(&self, cluster: &Cluster) -> Result<bool, NodeUnreachable> {
+    /// Takes the call out of the bridge, which ends the other party.
+    pub(crate) async fn leave(self, cluster: Cluster) {
         cluster
-            .leave_bridge(&self.room, &self.id, self.call.as_str())
-            .await
+            .end_bridge(&self.room, &self.id, self.call.as_str())
+            .await;
     }
 }
 

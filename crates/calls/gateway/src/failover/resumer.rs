@@ -276,6 +276,7 @@ fn record_loss(
     let ended = last_carried(&record, outage);
     let calls = services.plane.calls();
     calls.resume(record);
+    services.fail_open_transfers(&id);
     calls.end(&id, ended, |record| {
         record.reason = Some(ReasonCode::NodeLost);
         count_attempt(record);

@@ -12,6 +12,8 @@ use super::texts;
 
 /// The most attempts, and the most transfers, in a record. The latest are kept, because they have the outcome.
 const MAX_STEPS: usize = 16;
+/// The status of a transfer whose call, subscription or gateway has ended without an outcome.
+const NO_OUTCOME: u16 = 487;
 
 /// Replaces the attempts at the record's trunk by all of its targets that were tried until `now`.
 pub(crate) fn set_attempts(record: &mut CallRecord, tried: &[TriedTarget], now: Instant) {
@@ -68,13 +70,22 @@ pub(crate) fn end_transfer(record: &mut CallRecord, status: u16) {
     }
 }
 
+/// Ends all transfers that have no final status. Returns whether there was one.
+pub(crate) fn end_open_transfers(record: &mut CallRecord) -> bool {
+    let transfers = &mut record.details.transfers;
+    let has_open = transfers.iter().any(|transfer| transfer.status.is_none());
+    for transfer in transfers {
+        transfer.status.get_or_insert(NO_OUTCOME);
+    }
+    has_open
+}
+
 /// The status that stands for the result of a transfer that an API client has requested.
 pub(crate) fn transfer_status(result: &Result<Transferred, TransferError>) -> u16 {
     match result {
         Ok(_) => 200,
         Err(TransferError::Status { status, .. }) => *status,
         Err(TransferError::TimedOut) => 408,
-        // The call or the subscription has ended without an outcome.
-        Err(_) => 487,
+        Err(_) => NO_OUTCOME,
     }
 }

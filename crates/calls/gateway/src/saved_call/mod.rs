@@ -97,6 +97,11 @@ impl SavedCall {
         now.checked_sub(Duration::from_nanos(age)).unwrap_or(now)
     }
 
+    /// The running verb of the call's script, and those around it.
+    pub(crate) fn verbs(&self) -> impl Iterator<Item = &Verb> {
+        self.script.iter().flat_map(|script| &script.verbs)
+    }
+
     /// Moves CSeq and the version of the SDP past those that earlier processes may have sent.
     pub(crate) fn skip_take_overs(&mut self, take_overs: u32) {
         self.dialog

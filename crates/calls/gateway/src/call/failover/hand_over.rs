@@ -15,7 +15,6 @@ use tandem_telemetry::instruments;
 
 use super::dialog_owner::DialogOwner;
 use super::{fence, is_established, is_floating, path, save};
-use crate::call::part::Part;
 use crate::call::room::RoomParticipant;
 use crate::call::{CallContext, LiveCall};
 use crate::command::HandOverOrder;
@@ -64,7 +63,8 @@ fn mobility(call: &LiveCall, cx: &CallContext<'_>) -> Mobility {
     if call.failover.is_frozen() || call.has_panicked {
         return Mobility::Busy;
     }
-    let is_transferring = call.parts.transfer.poll_timeout().is_some();
+    // Its requester waits at this process, and the peer may be sending the outcome here.
+    let is_transferring = call.parts.transfer.is_active();
     // A copy does not contain these pending operations, nor the digits of a PIN, which are dialled before the call has
     // a room. Each is over in seconds.
     let is_busy = call.participant.id().is_none()

@@ -95,7 +95,7 @@ impl Outbound {
         Some((self.referrer.take()?, status.unwrap_or(503)))
     }
 
-    /// Whether this is the target of a transfer in a bridge.
+    /// Whether this is the target of a transfer that a peer has requested.
     pub(super) fn is_referred(&self) -> bool {
         let attributes = &self.request.participant.attributes;
         attributes.contains_key(attribute::REFERRER_CALL_ID)

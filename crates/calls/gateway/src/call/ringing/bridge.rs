@@ -4,8 +4,6 @@
 //! last. A call is in the bridge that the attribute [`attribute::BRIDGE_ID`] of its participant names. Its *other party* is
 //! the other call there.
 
-use std::time::Duration;
-
 use tandem_call::TransferredParty;
 use tandem_model::{CallId, Q850Cause, attribute};
 use tandem_outbound::OutboundRequest;
@@ -17,23 +15,9 @@ use crate::command::RingCommand;
 use crate::command::orders::RoomBridge;
 use crate::services::Services;
 
-/// How often the other party of an ended call is sought. It may be on its way into the room, or a failed transfer target on its way out.
-const SEARCHES: usize = 5;
-const SEARCH_PAUSE: Duration = Duration::from_secs(1);
-
 /// Ends the other party of a call that has ended outside its room. If that fails, the room ends it after a timeout.
 pub(crate) fn leave_from_outside(bridge: RoomBridge, cx: &CallContext<'_>) {
-    let cluster = cx.cluster.clone();
-    let search = async move {
-        for _ in 0..SEARCHES {
-            match bridge.leave(&cluster).await {
-                Ok(true) => return,
-                Ok(false) => {}
-                Err(error) => tracing::debug!(%error, "the room of a bridge does not answer"),
-            }
-            tokio::time::sleep(SEARCH_PAUSE).await;
-        }
-    };
+    let search = bridge.leave(cx.cluster.clone());
     cx.services.ringer.spawn_for_call(search);
 }
 
@@ -76,6 +60,25 @@ pub(crate) fn join(
 ) {
     participant.set_attributes(&[(attribute::BRIDGE_ID, bridge)], services);
     info.bridge = Some(bridge.into());
+}
+
+/// Names the callee that has answered, unless the room has done so. The callee may be between two nodes of the room, and
+/// its caller must not stay alone if it never arrives.
+pub(super) fn expect_callee(
+    callee: &CallId,
+    participant: &mut RoomParticipant,
+    services: &Services,
+) {
+    if other_party(participant, services).is_none() {
+        participant.set_attributes(&[(attribute::BRIDGED_CALL_ID, callee.as_str())], services);
+    }
+}
+
+/// The call that this one has met in its bridge.
+pub(super) fn other_party(participant: &RoomParticipant, services: &Services) -> Option<CallId> {
+    participant.read_attributes(services, |all| {
+        CallId::try_new(&**all.get(attribute::BRIDGED_CALL_ID)?).ok()
+    })
 }
 
 /// Takes an ended call out of its bridge. `is_referring` if a REFER of its peer has no outcome yet. The room passes

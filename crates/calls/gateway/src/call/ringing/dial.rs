@@ -4,6 +4,8 @@
 //! together: when all but one have left it, the room hangs up the last. This caller is marked to outlast the bridge,
 //! because its TwiML goes on.
 
+use std::time::{Duration, Instant};
+
 use tandem_call::Input;
 use tandem_call::ringing::Purpose;
 use tandem_model::{Dialtone, ReasonCode, UsageLimits, attribute};
@@ -17,10 +19,58 @@ use super::callees::Callees;
 use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
+use crate::call::part::Part;
 use crate::call::script::{self, CallScript};
 use crate::call::{CallContext, LiveCall};
+use crate::saved_call::SavedCall;
 use crate::services::Services;
 use crate::toll;
+
+/// How long a `<Dial>` that a failover has interrupted waits before it rings again. A callee that has answered at another
+/// gateway enters the room meanwhile.
+const REDIAL_PAUSE: Duration = Duration::from_secs(3);
+
+/// A `<Dial>` whose callees were ringing at the call's former gateway. It follows from the saved verbs.
+#[derive(Default)]
+pub(in crate::call) enum InterruptedDial {
+    #[default]
+    None,
+    /// The saved verbs have not reached it yet.
+    Expected,
+    PausingUntil(Instant, Box<Dial>),
+}
+
+impl Part for InterruptedDial {
+    fn poll_timeout(&self) -> Option<Instant> {
+        match self {
+            Self::PausingUntil(end, _) => Some(*end),
+            Self::None | Self::Expected => None,
+        }
+    }
+
+    fn restore(&mut self, saved: &SavedCall, _: Instant) {
+        let is_unanswered = |verb: &Verb| matches!(verb, Verb::Dial(dial) if dial.answer.is_none());
+        let first = saved.verbs().find(|verb| matches!(verb, Verb::Dial(_)));
+        if first.is_some_and(is_unanswered) {
+            *self = Self::Expected;
+        }
+    }
+}
+
+/// Ends the pause of an [`InterruptedDial`] when it is due. Returns the resulting input.
+pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
+    let interrupted = &mut call.parts.dial;
+    interrupted.poll_timeout().filter(|end| *end <= cx.now)?;
+    let InterruptedDial::PausingUntil(_, dial) = std::mem::take(interrupted) else {
+        return None;
+    };
+    let Some(callee) = bridge::other_party(&call.participant, cx.services) else {
+        return begin(call, &dial, cx);
+    };
+    tracing::debug!(call = %call.id, %callee, "the callee of a former gateway has answered");
+    script::dial::handle_answer(&mut call.script, callee, call.parts.details.now(), cx.now);
+    Some(Input::SuspendWait(false))
+}
 
 /// Lets the callee ring. Returns the resulting input.
 pub(in crate::call) fn begin(
@@ -28,6 +78,17 @@ pub(in crate::call) fn begin(
     dial: &Dial,
     cx: &mut CallContext<'_>,
 ) -> Option<Input> {
+    // The attribute shows that this verb had begun.
+    if matches!(
+        std::mem::take(&mut call.parts.dial),
+        InterruptedDial::Expected
+    ) && call.participant.read_attributes(cx.services, |all| {
+        all.contains_key(attribute::OUTLASTS_BRIDGE)
+    }) {
+        call.parts.dial =
+            InterruptedDial::PausingUntil(cx.now + REDIAL_PAUSE, Box::new(dial.clone()));
+        return Some(Input::SuspendWait(true));
+    }
     if !dial
         .callees
         .iter()
@@ -216,6 +277,7 @@ fn check_refer(
 
 /// Ends the callee's call: the ring if it is pending, and else through the room. Returns the resulting input.
 pub(in crate::call) fn leave(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Input {
+    call.parts.dial = InterruptedDial::None;
     cx.ringing.rings.handle_dial_end(call.slot);
     super::carry_out(None, cx);
     set_ringback(&call.media, false, cx.services);

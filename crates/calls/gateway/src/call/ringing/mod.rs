@@ -54,7 +54,12 @@ pub(crate) struct Ringing {
     handles: SparseSecondaryMap<Slot, RingHandle>,
     /// Branches that have won, with the requester that waits until they are in their room.
     connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
+    /// Transfers whose ring is over, until their call is driven. It may have moved to another gateway meanwhile.
+    transfers: SparseSecondaryMap<Slot, (Box<AccountTransfer>, TransferResult)>,
 }
+
+/// The phone that has answered, or else the status of the failure, unless the phones have rung out.
+type TransferResult = Result<Branch, Option<u16>>;
 
 impl Ringing {
     pub(crate) fn new(ringer: &Ringer, sender: CommandSender<GatewayCommand>) -> Self {
@@ -63,6 +68,7 @@ impl Ringing {
             tasks: ringer.local_tasks(move || RingCommand::Continue.post(&sender)),
             handles: SparseSecondaryMap::default(),
             connecting: SparseSecondaryMap::default(),
+            transfers: SparseSecondaryMap::default(),
         }
     }
 
@@ -313,6 +319,7 @@ fn handle_outcome(
         .flatten();
     let cause = result.as_ref().err().and_then(PlaceError::cause);
     let result = result.map_err(|error| error.failure());
+    let callee = result.as_ref().ok().map(|branch| branch.id.clone());
     let policy = cx
         .calls
         .get(slot)
@@ -333,6 +340,10 @@ fn handle_outcome(
                 Verdict::Unanswered { fallback: None, .. } | Verdict::Dialled(_)
             ) {
                 call.parts.cause.inherit(cause.into(), cx.now);
+            }
+            // The target of a transfer is in another room.
+            if let Some(callee) = callee.filter(|_| !matches!(verdict, Verdict::Transfer(..))) {
+                bridge::expect_callee(&callee, &mut call.participant, cx.services);
             }
             follow(verdict, call, cx);
         });
@@ -421,8 +432,19 @@ fn follow(
         Verdict::Continue(Some(notice)) => cx.services.notice(&call.id, notice),
         Verdict::Continue(None) => {}
         Verdict::Dialled(result) => dial::handle_outcome(call, result, cx),
-        Verdict::Transfer(transfer, result) => transfer.finish(result, call, cx),
+        Verdict::Transfer(transfer, result) => {
+            cx.ringing.transfers.insert(call.slot, (transfer, result));
+            call.drive(cx);
+        }
     }
+}
+
+/// Follows up on callees, for a call that is known to be this gateway's. Returns the resulting input.
+pub(super) fn advance(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
+    if let Some((transfer, result)) = cx.ringing.transfers.remove(call.slot) {
+        transfer.finish(result, call, cx);
+    }
+    dial::advance(call, cx)
 }
 
 /// Returns the resulting input; `None` if the fallback cannot begin.
@@ -452,17 +474,26 @@ pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<
     if reason == ReasonCode::DuplicateIdentity {
         cx.ringing.rings.handle_displacement(call.slot);
     }
-    let transfer = cx.ringing.rings.handle_end(call.slot);
-    // A call that goes on at another gateway has not given its transfer up.
-    if let Some(transfer) = transfer.filter(|_| reason != ReasonCode::TakenOver) {
-        transfer.abandon(&call.id, cx.services);
+    let mut transfer = cx.ringing.rings.handle_end(call.slot);
+    if let Some((unfinished, result)) = cx.ringing.transfers.remove(call.slot) {
+        transfer = Some(unfinished);
+        if let Ok(phone) = result {
+            cx.services.ringer.dismiss(phone);
+        }
+    }
+    match transfer {
+        Some(transfer) if reason == ReasonCode::TakenOver => transfer.leave(),
+        Some(transfer) => transfer.abandon(&call.id, cx.services),
+        None => {}
     }
     carry_out(None, cx);
     let is_failed_target = (call.final_status != 200 || is_unusable_answer(reason))
         && matches!(&call.side, Side::Outbound(outbound) if outbound.is_referred());
     // A call that goes on at another gateway stays in its bridge. So does a failed transfer target: the gateway of its
     // referrer decides on the other party, which the room's timeout ends if that gateway is lost.
-    if reason != ReasonCode::TakenOver && !is_failed_target {
+    // A referrer whose target has answered only leaves the room. Its bridge goes on, although the target or the other
+    // party may be between two nodes of the room.
+    if reason != ReasonCode::TakenOver && !is_failed_target && !call.referral.has_succeeded() {
         // The other party is stranded if the peer hangs up just after its transfer has failed. The peer's phone is then
         // called back.
         let stranded = call.referral.take_stranded_party(cx.now);

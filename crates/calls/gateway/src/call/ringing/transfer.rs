@@ -308,7 +308,7 @@ impl AccountTransfer {
     /// Moves the call to the phone that has answered, and reports the outcome.
     pub(super) fn finish(
         self,
-        result: Result<Branch, Option<u16>>,
+        result: super::TransferResult,
         call: &mut LiveCall,
         cx: &mut CallContext<'_>,
     ) {
@@ -323,8 +323,12 @@ impl AccountTransfer {
             }),
         };
         report(self.requester, outcome, &call.id, cx.services);
-        // The requester may be the call's own script.
-        call.drive(cx);
+    }
+
+    /// Leaves the report to the gateway that has taken the call over.
+    pub(super) fn leave(self) {
+        // The requester may have disconnected.
+        let _ = self.requester.send(Err(TransferError::Elsewhere));
     }
 
     /// Reports that the call has ended while the phone was ringing.

@@ -19,6 +19,8 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::Heard if call.defers_answer(cx) => return,
         RoomEvent::Heard => Input::Heard,
         RoomEvent::Unattended => Input::Unattended,
+        RoomEvent::Abandoned(_) if awaits_other_party(call, cx) => return,
+        RoomEvent::Abandoned(reason) => Input::Abandoned(reason),
         RoomEvent::BridgeEnded => return dial::handle_bridge_end(call, cx),
         RoomEvent::OtherPartyCause(cause) => {
             return call.parts.cause.inherit(Some(cause).into(), cx.now);
@@ -56,6 +58,14 @@ pub(crate) fn handle(call: &mut LiveCall, event: RoomEvent, cx: &mut CallContext
         RoomEvent::Removed(why) => Input::HangupRequested(reason_of(why)),
     };
     call.feed(input, cx);
+}
+
+/// Whether somebody who is not in the room yet is being called for the peer, by a fallback or a transfer.
+fn awaits_other_party(call: &LiveCall, cx: &CallContext<'_>) -> bool {
+    cx.ringing.involves(call.slot)
+        || cx.fallback_calls.is_dialling(call.slot, cx.calls)
+        || call.parts.transfer.is_active()
+        || call.referral.is_pending()
 }
 
 /// Stops listening to the room that a call has left, and forgets the state of its other party. The next room only reports

@@ -14,7 +14,7 @@ use crate::command::orders::TransferOrder;
 
 /// How long the target may take to answer. Twilio's verb has no attribute for it. The caller of a peer that reports nothing
 /// hears silence for this long.
-const TIMEOUT: Duration = Duration::from_secs(60);
+pub(in crate::call) const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The script as the requester of a transfer.
 pub(super) struct PendingRefer {
@@ -44,9 +44,17 @@ impl CallScript {
     /// Makes the script the requester of a transfer. [`ScriptRunner::follow_transfer`] must follow each of its events.
     pub(in crate::call) fn order_transfer(&mut self, request: TransferRequest) -> TransferOrder {
         let (requester, result) = oneshot::channel();
-        let to = request.to.clone();
-        self.running().refer = Some(PendingRefer { to, result });
+        self.await_transfer(request.to.clone(), result);
         TransferOrder { request, requester }
+    }
+
+    /// Like [`Self::order_transfer`], for a transfer that has begun already.
+    pub(in crate::call) fn await_transfer(
+        &mut self,
+        to: Box<str>,
+        result: oneshot::Receiver<Result<Transferred, TransferError>>,
+    ) {
+        self.running().refer = Some(PendingRefer { to, result });
     }
 
     fn handle_transfer(

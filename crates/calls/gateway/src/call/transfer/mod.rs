@@ -2,20 +2,23 @@
 //!
 //! We send a REFER in `refer_out.rs`, and the peer sends one in `refer_in.rs`. In `replaces.rs`, a new peer takes the
 //! place of the old one. This file passes the events of both kinds of REFER to their state machines in `tandem-call`.
+//! `inherited.rs` goes on with them after a failover.
 
+pub(super) mod inherited;
 pub(crate) mod pending;
 pub(crate) mod refer_in;
 pub(super) mod refer_out;
 pub(crate) mod replaces;
 mod sip_target;
 
-use tandem_call::{Input, ReferralStep, TransferInput, TransferStatuses};
+use tandem_call::{Input, ReferralStep, TransferInput};
 use tandem_call_log::TransferStep;
 use tandem_model::ReasonCode;
 use tandem_outbound::{TransferError, TransferRequest};
 use tandem_sip_proto::{Dialog, Flow, ReferProgress, Reply, Uri};
 use tandem_twiml::Refer;
 
+use super::failover::save;
 use super::options::CallProfile;
 use super::{CallContext, LiveCall, ringing, script};
 use crate::call_info::CallInfo;
@@ -35,28 +38,44 @@ pub(super) fn handle_order(call: &mut LiveCall, order: TransferOrder, cx: &mut C
     }
     call.begin_transfer(order, cx);
     call.drive(cx);
+    save_at_once(call, cx);
+}
+
+/// Saves the beginning or the outcome of a transfer without the usual delay. The peer reports neither a second time.
+fn save_at_once(call: &mut LiveCall, cx: &CallContext<'_>) {
+    if cx.services.replication.copies().is_enabled() {
+        save::save_now(call, cx);
+    }
+}
+
+/// Ends the transfers of a call that is being released.
+pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
+    if reason == ReasonCode::TakenOver {
+        // The target of the peer's REFER may be dropped too, which must not end the transferred party.
+        cx.transfers.forget(call.slot);
+        return call.parts.transfer.leave();
+    }
+    if call.failover.is_reported_elsewhere() {
+        return call.parts.transfer.leave();
+    }
+    call.parts.transfer.end(cx.services);
+    if call.parts.transfer.awaits_take_over() {
+        cx.services.fail_open_transfers(&call.id);
+    }
 }
 
 impl LiveCall {
     /// Begins the transfer of a `<Refer>`, or follows the one that a former gateway has begun.
     pub(super) fn refer(&mut self, refer: &Refer, cx: &mut CallContext<'_>) {
-        let is_sent = refer.statuses.is_accepted();
-        if !is_sent && !self.info.count_dial(cx.config.max_dials) {
-            return script::dial::handle_limit(&mut self.script);
-        }
         let request = script::refer::request(&self.id, refer, self.script.owner(self.profile()));
-        let order = self.script.order_transfer(request);
-        if !is_sent {
-            self.begin_transfer(order, cx);
-        } else if let Some(order) = self.parts.transfer.join(order) {
+        if let Some(result) = self.parts.transfer.take_inherited_result(&request.to) {
             tracing::debug!(call = %self.id, "a transfer of a former gateway is followed");
-            let statuses = TransferStatuses {
-                refer: refer.statuses.refer,
-                notify: refer.statuses.notify,
-            };
-            if let Some(notify) = self.parts.transfer.resume(order, statuses, cx.now) {
-                handle_input(self, notify, cx);
-            }
+            self.script.await_transfer(request.to, result);
+        } else if self.info.count_dial(cx.config.max_dials) {
+            let order = self.script.order_transfer(request);
+            self.begin_transfer(order, cx);
+        } else {
+            return script::dial::handle_limit(&mut self.script);
         }
         self.follow_refer(cx);
     }
@@ -122,6 +141,10 @@ pub(super) fn handle_input(
     mut input: TransferInput,
     cx: &mut CallContext<'_>,
 ) {
+    // The next process has the transfer as pending, and reports its outcome.
+    if call.failover.is_frozen() {
+        return;
+    }
     // The number stays the same and has been admitted, so the limits against toll fraud do not count it again.
     if let Some(request) = call.parts.transfer.request_to_repeat(&input)
         && let Some(request) =
@@ -178,8 +201,12 @@ pub(super) fn handle_notify(
         phrase: refer_out::phrase(notify.message.body()),
         is_last: progress.is_last,
     };
+    let is_outcome = progress.status >= 200 && call.parts.transfer.is_pending();
     handle_input(call, input, cx);
     call.drive(cx);
+    if is_outcome {
+        save_at_once(call, cx);
+    }
 }
 
 /// Accepts or refuses a REFER of the peer.
@@ -227,6 +254,7 @@ pub(super) fn handle_refer(
     tracing::debug!(call = %call.id, new_call = %request.call, "a REFER is accepted");
     // A new subscription gets its first NOTIFY at once (RFC 3515 §2.4.4).
     call.notify_referrer(100, cx);
+    save_at_once(call, cx);
     // A call with a role is left to `tandem-outbound`, and another gateway may place it.
     if request.role.is_some() {
         return pending::ring(referrer, &call.id, request, cx);
@@ -243,15 +271,21 @@ impl LiveCall {
     /// Reports the status of the call that the peer has requested by REFER.
     pub(super) fn notify_referrer(&mut self, status: u16, cx: &mut CallContext<'_>) {
         // Before the state machine, which has no step for a failure that the peer does not want to hear of.
-        if status >= 200 && self.referral.is_pending() {
+        let is_outcome = status >= 200 && self.referral.is_pending();
+        if is_outcome {
             cx.services.record_transfer_end(&self.id, status);
             if status < 300 {
                 cx.services
                     .report_transfer(&self.id, TransferStep::Completed);
+            } else if self.referral.is_inherited() {
+                cx.services.report_transfer(&self.id, TransferStep::Failed);
             }
         }
         if let Some(step) = self.referral.handle_status(status) {
             take_referral_step(self, step, cx);
+        }
+        if is_outcome {
+            save_at_once(self, cx);
         }
     }
 }
@@ -268,14 +302,25 @@ pub(super) fn handle_notify_response(
 }
 
 fn take_referral_step(call: &mut LiveCall, step: ReferralStep, cx: &mut CallContext<'_>) {
-    tracing::debug!(call = %call.id, ?step, "a REFER of the peer takes a step");
-    match step {
-        ReferralStep::Release => call.feed(Input::Transferred, cx),
-        ReferralStep::Notify { status, is_last } => {
-            let notify = refer_in::notify(status, is_last, call.referral.subscription_id());
-            if !call.ask(notify, cx.endpoint, cx.now) {
-                handle_notify_response(call, None, cx);
-            }
-        }
+    if let Some(input) = carry_out_referral_step(call, step, cx) {
+        call.feed(input, cx);
     }
+}
+
+/// Returns the input that hangs the referrer up.
+fn carry_out_referral_step(
+    call: &mut LiveCall,
+    step: ReferralStep,
+    cx: &mut CallContext<'_>,
+) -> Option<Input> {
+    tracing::debug!(call = %call.id, ?step, "a REFER of the peer takes a step");
+    let ReferralStep::Notify { status, is_last } = step else {
+        return Some(Input::Transferred);
+    };
+    let notify = refer_in::notify(status, is_last, call.referral.subscription_id());
+    if call.ask(notify, cx.endpoint, cx.now) {
+        return None;
+    }
+    let next = call.referral.handle_notify_response(None)?;
+    carry_out_referral_step(call, next, cx)
 }

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use tandem_call::{PendingStep, PendingTransfer, TransferredParty};
-use tandem_model::{CallId, attribute};
+use tandem_model::{CallId, RoomName, attribute};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::ReferRequest;
 
@@ -46,19 +46,22 @@ impl PendingTransfers {
         target: &mut OutboundRequest,
         node: LocalNode<'_>,
     ) -> Referrer {
-        let mut redial = ringing::transfer::redial(call, refer, node);
+        mark_successor(target, call);
+        let redial = ringing::transfer::redial(call, refer, node);
+        self.add(call, target.participant.room.clone(), redial, node)
+    }
+
+    /// Begins a transfer whose target is called into `room`. [`finish`] must follow.
+    pub(super) fn add(
+        &mut self,
+        call: CallProfile<'_>,
+        room: RoomName,
+        mut redial: Option<OutboundRequest>,
+        node: LocalNode<'_>,
+    ) -> Referrer {
         let mut call_back = ringing::transfer::call_back(call, CALL_BACK_TIMEOUT, node);
-        let room = target.participant.room.clone();
-        for request in [target]
-            .into_iter()
-            .chain(&mut redial)
-            .chain(&mut call_back)
-        {
-            request.limits.transfers = transfers(call) + 1;
-            if call.info.bridge.is_some() {
-                let attributes = &mut request.participant.attributes;
-                attributes.insert(attribute::REFERRER_CALL_ID.into(), call.id.as_str().into());
-            }
+        for request in redial.iter_mut().chain(&mut call_back) {
+            mark_successor(request, call);
         }
         let party = call.info.bridge.clone().map(|id| TransferredParty {
             bridge: RoomBridge::new(room, id, call.id.clone()),
@@ -84,12 +87,26 @@ impl PendingTransfers {
             .is_some_and(|pending| pending.sequence == referrer.sequence)
     }
 
+    /// Leaves the transfer of a call to the gateway that has taken the call over.
+    pub(super) fn forget(&mut self, referrer: Slot) {
+        self.latest.remove(&referrer);
+    }
+
     fn take(&mut self, referrer: Referrer) -> Option<Pending> {
         if !self.is_pending(referrer) {
             return None;
         }
         self.latest.remove(&referrer.slot)
     }
+}
+
+/// Makes a call the successor of its referrer. A gateway that takes the referrer over finds it by the attribute.
+fn mark_successor(request: &mut OutboundRequest, referrer: CallProfile<'_>) {
+    request.limits.transfers = transfers(referrer) + 1;
+    request.participant.attributes.insert(
+        attribute::REFERRER_CALL_ID.into(),
+        referrer.id.as_str().into(),
+    );
 }
 
 /// The transfers that have led to a call.

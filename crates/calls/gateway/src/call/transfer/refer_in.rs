@@ -6,7 +6,7 @@
 //! that `tandem-outbound` may place at any gateway. [`Referral`] decides how its progress is reported, and when the
 //! referrer's call ends.
 
-use tandem_call::{Referral, TransferredParty};
+use tandem_call::{Referral, SavedReferral, TransferredParty};
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{BranchRole, CallOrigin, PhoneNumber, ReasonCode, TrunkId, attribute};
@@ -17,6 +17,7 @@ use tandem_sip_proto::{
     DialogRequest, Flow, Message, Method, ReferRequest, RefusedNetworks, Replaces, Uri,
     reason_phrase,
 };
+use tandem_wire::internal as wire;
 use tracing::Span;
 
 use super::pending;
@@ -29,6 +30,7 @@ use crate::call::{CallContext, authority, ringing};
 use crate::command::GatewayCommand;
 use crate::command::orders::{CallOrder, ReferTarget, Referred, Requester, RoomBridge};
 use crate::config::RedirectPolicy;
+use crate::saved_call::SavedParts;
 use crate::services::Services;
 use crate::sip::headers;
 use crate::sip::next_hop::{MAX_TARGETS, destination, next_hop};
@@ -41,9 +43,29 @@ const SUBSCRIBED_FOR_S: u32 = 3600;
 const MAX_TRANSFERS: u8 = 10;
 const SIPFRAG: &str = "message/sipfrag;version=2.0";
 
-/// The last REFER of a call's peer, pending or finished. It is not saved for failover, because the outcome of its target
-/// is sent to this process.
+/// The last REFER of a call's peer, pending or finished.
 pub(crate) type IncomingTransfer = Referral<TransferredParty<RoomBridge, OutboundRequest>>;
+
+pub(in crate::call) fn save(referral: &IncomingTransfer, saved: &mut SavedParts) {
+    saved.referral = referral.save().map(|last| wire::SavedReferral {
+        id: last.id,
+        notifies: last.notifies,
+        status: last.status.into(),
+        awaits_last: last.awaits_last,
+    });
+}
+
+pub(in crate::call) fn restore(saved: &SavedParts) -> IncomingTransfer {
+    let last = saved.referral.and_then(|last| {
+        Some(SavedReferral {
+            id: last.id,
+            notifies: last.notifies,
+            status: last.status.try_into().ok()?,
+            awaits_last: last.awaits_last,
+        })
+    });
+    last.map(Referral::inherited).unwrap_or_default()
+}
 
 /// The call that a REFER requests. `own` knows the listeners of this node. A call that this thread places over the
 /// `refer_trunk` is already counted for its quota.

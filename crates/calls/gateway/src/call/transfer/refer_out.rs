@@ -2,7 +2,7 @@
 //!
 //! [`Transfer`] decides; this file adds the messages, the ringback and the reports.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_call::{
     Input, Transfer, TransferInput, TransferOutcome, TransferOutput, TransferProgress,
@@ -13,14 +13,18 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_outbound::{TransferError, TransferRequest, Transferred};
 use tandem_rtp_io::Toward;
 use tandem_sip_proto::{DialogRequest, Endpoint, Method, Reply};
+use tandem_twiml::{Refer, Verb};
+use tandem_usage::CallOwner;
+use tandem_wire::internal as wire;
 use tokio::sync::oneshot;
 
-use crate::call::PartContext;
 use crate::call::authority::live_record;
 use crate::call::media::CallMedia;
 use crate::call::part::Part;
+use crate::call::script;
 use crate::command::orders::TransferOrder;
 use crate::record::steps::transfer_status;
+use crate::saved_call::{SavedCall, SavedParts};
 use crate::services::Services;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::headers;
@@ -30,21 +34,24 @@ use crate::sip::request::IncomingRequest;
 const MAX_PHRASE: usize = 200;
 
 type Requester = oneshot::Sender<Result<Transferred, TransferError>>;
+type PendingResult = oneshot::Receiver<Result<Transferred, TransferError>>;
 
 /// The last transfer of a call's peer that an API client or a `<Refer>` has requested. Without one, no event has an effect.
 ///
-/// It is not saved for failover, because API clients wait at this process. A `<Refer>` is saved with its script.
+/// It is saved without its requesters. After a failover, an API client that repeats its request joins it again.
 #[derive(Default)]
 pub(crate) struct OutgoingTransfer {
     /// Boxed, because most calls are never transferred.
     last: Option<Box<LiveTransfer>>,
-    /// The last NOTIFY that has come without a transfer. After a take-over, the peer may report before the script runs again.
-    early_notify: Option<Box<TransferInput>>,
+    /// The call is restored, and its peer has not accepted this process yet. The former one may still get the outcome.
+    awaits_take_over: bool,
 }
 
 struct LiveTransfer {
     state_machine: Transfer<Requester>,
     request: TransferRequest,
+    /// For the `<Refer>` of a restored call. The peer may report before the script runs again.
+    inherited_result: Option<PendingResult>,
 }
 
 impl OutgoingTransfer {
@@ -79,17 +86,37 @@ impl OutgoingTransfer {
         transfer.set_ringback(true, media, services);
     }
 
-    /// Begins to wait for the outcome of a REFER that the peer has accepted from another process. The record has it already.
-    /// Returns a NOTIFY that has come meanwhile, and must be handled now.
-    pub(super) fn resume(
-        &mut self,
-        order: TransferOrder,
-        statuses: TransferStatuses,
-        now: Instant,
-    ) -> Option<TransferInput> {
-        let transfer = self.last.insert(Box::new(LiveTransfer::new(order, now)));
-        transfer.state_machine.resume(statuses);
-        self.early_notify.take().map(|notify| *notify)
+    /// The peer of a restored call has accepted this process.
+    pub(super) fn resume(&mut self, now: Instant) {
+        self.awaits_take_over = false;
+        if let Some(last) = &mut self.last {
+            last.state_machine.resume(now);
+        }
+    }
+
+    pub(super) fn awaits_take_over(&self) -> bool {
+        self.awaits_take_over
+    }
+
+    /// The result of a `<Refer>` to this target that another process has sent.
+    pub(super) fn take_inherited_result(&mut self, target: &str) -> Option<PendingResult> {
+        let last = self.last.as_mut()?;
+        last.inherited_result
+            .take_if(|_| *last.request.to == *target)
+    }
+
+    /// Whether a transfer has no outcome yet, or its peer is about to be hung up.
+    pub(in crate::call) fn is_active(&self) -> bool {
+        self.last
+            .as_ref()
+            .is_some_and(|last| !last.state_machine.is_over())
+    }
+
+    /// Whether a transfer has no outcome yet.
+    pub(super) fn is_pending(&self) -> bool {
+        self.last.as_ref().is_some_and(|last| {
+            !last.state_machine.is_over() && !last.state_machine.has_reached(&last.request.to)
+        })
     }
 
     /// The statuses of the last transfer, if it has this value of `Refer-To`.
@@ -116,12 +143,7 @@ impl OutgoingTransfer {
         services: &Services,
         now: Instant,
     ) -> Option<Input> {
-        let Some(transfer) = self.last.as_mut() else {
-            if matches!(input, TransferInput::Notify { .. }) {
-                self.early_notify = Some(Box::new(input));
-            }
-            return None;
-        };
+        let transfer = self.last.as_mut()?;
         transfer.state_machine.handle_input(input, now);
         transfer.drive(media, services)
     }
@@ -134,19 +156,75 @@ impl OutgoingTransfer {
             report(&transfer.request.call, outcome, requesters, services);
         }
     }
+
+    /// Ends the transfer without a report, because this process will not learn its outcome.
+    pub(in crate::call) fn leave(&mut self) {
+        let last = self.last.take().into_iter();
+        for requester in last.flat_map(|last| last.state_machine.into_requesters()) {
+            // The requester may have disconnected.
+            let _ = requester.send(Err(TransferError::Elsewhere));
+        }
+    }
+
+    /// Reports a transfer that has taken too long. Returns the input that hangs up a transferred peer that has stayed.
+    ///
+    /// This is not [`Part::handle_timeout`], which also runs at a gateway that has been paused and has lost the call.
+    pub(in crate::call) fn advance(
+        &mut self,
+        media: &CallMedia,
+        services: &Services,
+        now: Instant,
+    ) -> Option<Input> {
+        let transfer = self.last.as_mut().filter(|_| !self.awaits_take_over)?;
+        transfer.state_machine.handle_timeout(now);
+        transfer.drive(media, services)
+    }
 }
 
 impl Part for OutgoingTransfer {
     fn poll_timeout(&self) -> Option<Instant> {
-        self.last.as_ref()?.state_machine.poll_timeout()
+        let last = self.last.as_ref().filter(|_| !self.awaits_take_over)?;
+        last.state_machine.poll_timeout()
     }
 
-    /// Reports a transfer that has taken too long. Returns the input that hangs up a transferred peer that has stayed.
-    fn handle_timeout(&mut self, call: &mut PartContext<'_>) -> Option<Input> {
-        let transfer = self.last.as_mut()?;
-        transfer.state_machine.handle_timeout(call.now);
-        transfer.drive(call.media, call.node.services)
+    fn save(&self, saved: &mut SavedParts, began: Instant) {
+        saved.transfer = self.last.as_ref().and_then(|last| last.save(began));
     }
+
+    fn restore(&mut self, saved: &SavedCall, began: Instant) {
+        self.awaits_take_over = true;
+        let transfer = saved.parts.transfer.clone();
+        self.last = transfer
+            .or_else(|| transfer_of_script(saved))
+            .and_then(|transfer| LiveTransfer::restore(transfer, saved, began))
+            .map(Box::new);
+    }
+}
+
+/// The first `<Refer>` in the verbs of a copy.
+fn saved_refer(saved: &SavedCall) -> Option<&Refer> {
+    saved.verbs().find_map(|verb| {
+        let Verb::Refer(refer) = verb else {
+            return None;
+        };
+        Some(&**refer)
+    })
+}
+
+/// Release 0.4.0 saves the transfer of a `<Refer>` only in its verb.
+fn transfer_of_script(saved: &SavedCall) -> Option<wire::SavedTransfer> {
+    let refer = saved_refer(saved).filter(|refer| refer.statuses.is_accepted())?;
+    let sent = saved.record.details.transfers.last()?.started;
+    let sent = sent
+        .unix_nanos
+        .saturating_sub(saved.record.times.started.unix_nanos);
+    let deadline = Duration::from_nanos(sent) + script::refer::TIMEOUT;
+    Some(wire::SavedTransfer {
+        refer_to: refer.refer_to(),
+        deadline_ms: deadline.as_millis().try_into().ok()?,
+        refer_status: refer.statuses.refer.map(u32::from),
+        notify_status: refer.statuses.notify.map(u32::from),
+    })
 }
 
 impl LiveTransfer {
@@ -155,7 +233,46 @@ impl LiveTransfer {
         Self {
             state_machine: Transfer::new(request.to.clone(), requester, request.timeout, now),
             request,
+            inherited_result: None,
         }
+    }
+
+    /// `None` once the transfer is over.
+    fn save(&self, began: Instant) -> Option<wire::SavedTransfer> {
+        let deadline = self.state_machine.poll_timeout()? - began;
+        let statuses = self.state_machine.statuses();
+        Some(wire::SavedTransfer {
+            refer_to: self.request.to.to_string(),
+            deadline_ms: deadline.as_millis().try_into().ok()?,
+            refer_status: statuses.refer.map(u32::from),
+            notify_status: statuses.notify.map(u32::from),
+        })
+    }
+
+    fn restore(transfer: wire::SavedTransfer, call: &SavedCall, began: Instant) -> Option<Self> {
+        let status = |status: u32| u16::try_from(status).ok();
+        let statuses = TransferStatuses {
+            refer: transfer.refer_status.and_then(status),
+            notify: transfer.notify_status.and_then(status),
+        };
+        let deadline = began.checked_add(Duration::from_millis(transfer.deadline_ms))?;
+        let is_of_script =
+            saved_refer(call).is_some_and(|refer| refer.refer_to() == transfer.refer_to);
+        // The REFER is not sent again, so it needs neither its header fields nor its limits.
+        let request = TransferRequest {
+            call: call.record.id.clone(),
+            to: transfer.refer_to.into(),
+            headers: Vec::new(),
+            timeout: Duration::ZERO,
+            dialtone: None,
+            owner: CallOwner::default(),
+        };
+        let (requester, result) = oneshot::channel();
+        Some(Self {
+            state_machine: Transfer::inherited(request.to.clone(), requester, statuses, deadline),
+            request,
+            inherited_result: is_of_script.then_some(result),
+        })
     }
 
     /// Carries out the outputs. Returns the input for the call's state machine, if there is one.

@@ -44,7 +44,7 @@ fn meeting() -> RoomName {
 }
 
 /// Puts the gateway into the region `eu`.
-fn in_eu(bench: Bench) -> Bench {
+pub(crate) fn in_eu(bench: Bench) -> Bench {
     bench.nodes.introduce(NodeInfo {
         region: Region::try_new("eu").ok(),
         is_gateway: true,
@@ -294,7 +294,7 @@ fn quality_of_both_directions() {
 }
 
 /// Places a call to this number at the address of `callee`, over a trunk for Germany.
-fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
+pub(crate) fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
     let call = CallId::from_random(7);
     let request = OutboundRequest {
         call: call.clone(),

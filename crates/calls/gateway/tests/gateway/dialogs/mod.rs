@@ -1,5 +1,6 @@
 //! Requests and timeouts inside dialogs: SIP over UDP, with a gateway clock that the tests advance.
 
+mod abandoned;
 mod agent;
 mod bench;
 mod byes;
