@@ -19,6 +19,7 @@ use tandem_model::CallId;
 use tandem_tasks::lock;
 use tokio::sync::Notify;
 
+use crate::Standing;
 use crate::purge::{NotPurged, Purges};
 
 /// The maximum size of a call's saved state, so that each batch fits into a gRPC message.
@@ -35,7 +36,7 @@ pub struct CallCopies {
     writer: OnceLock<Thread>,
     /// Calls of this node's last process whose ends this process or another node reports.
     continued: Mutex<HashSet<CallId>>,
-    is_node_removed: AtomicBool,
+    standing: Mutex<Standing>,
     /// The version of the protocol when the writer has begun its last write.
     written_version: AtomicU64,
     is_writing: AtomicBool,
@@ -50,7 +51,7 @@ impl CallCopies {
             changed: Notify::new(),
             writer: OnceLock::new(),
             continued: Mutex::default(),
-            is_node_removed: AtomicBool::new(false),
+            standing: Mutex::default(),
             written_version: AtomicU64::new(0),
             is_writing: AtomicBool::new(false),
             purges: Purges::default(),
@@ -193,15 +194,15 @@ impl CallCopies {
         self.protocol().ownership(id, Instant::now())
     }
 
-    /// Notes whether the cluster has removed this node.
-    pub fn set_node_removed(&self, is_removed: bool) {
-        self.is_node_removed.store(is_removed, Ordering::Relaxed);
+    /// Notes whether this node still belongs to its cluster.
+    pub fn set_standing(&self, standing: Standing) {
+        *lock(&self.standing) = standing;
     }
 
-    /// Whether the cluster has removed this node. No member answers it then, so a call stays [`Ownership::InDoubt`].
+    /// Whether this node still belongs to its cluster.
     #[must_use]
-    pub fn is_node_removed(&self) -> bool {
-        self.is_node_removed.load(Ordering::Relaxed)
+    pub fn standing(&self) -> Standing {
+        *lock(&self.standing)
     }
 
     /// Whether another process could continue a call of this one from its copies.
@@ -285,9 +286,13 @@ impl CallCopies {
         lock(&self.protocol)
     }
 
+    fn is_clustered(&self) -> bool {
+        self.config.get().is_some_and(|config| config.is_clustered)
+    }
+
     pub(crate) fn wake(&self) {
         // The changes of a single node concern only its disk.
-        if self.config.get().is_some_and(|config| config.is_clustered) {
+        if self.is_clustered() {
             self.changed.notify_one();
         }
         self.wake_writer();

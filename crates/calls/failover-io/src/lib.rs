@@ -25,6 +25,7 @@ mod protection;
 mod purge;
 mod replication;
 mod service;
+mod standing;
 mod tasks;
 #[cfg(test)]
 mod tests;
@@ -47,6 +48,7 @@ pub use hand_over::{
 pub use purge::NotPurged;
 pub use replication::Replication;
 pub use service::StandbyService;
+pub use standing::Standing;
 pub use tandem_failover::{
     ADDRESS_CHECK_TIMEOUT, Advice, Approach, AudioCheck, AudioStep, CallProtection, End, EndGuard,
     FloatingPort, LostCall, MediaHistory, MovedAudio, Observation, Orphan, Ownership, PeerAudio,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use tandem_control_plane::{ControlPlane, Leader, Member};
-use tandem_failover_io::Replication;
+use tandem_failover_io::{Replication, Standing};
 use tandem_http_client::HttpClient;
 use tandem_membership::enrolment::{
     Admission, Announced, Applicant, Enrolled, JoinError, LeaderClient,
@@ -129,9 +129,12 @@ impl Presence {
     async fn become_member(&mut self) -> Result<(), JoinError> {
         let mut backoff = RETRIES;
         while let Err(error) = self.announce().await {
-            let error = self.other_cluster().await.unwrap_or(error);
+            let (error, standing) = match self.other_cluster().await {
+                Some(refusal) => (refusal, Standing::ClusterReplaced),
+                None => (error, Standing::Removed),
+            };
             if let JoinError::Refused(_) = error {
-                self.replication.copies().set_node_removed(true);
+                self.replication.copies().set_standing(standing);
                 self.refuse_new_calls(&error);
             }
             // A node with calls goes on asking, because an operator may still replace its token file.
@@ -142,7 +145,7 @@ impl Presence {
             self.attempts += 1;
             backoff.wait().await;
         }
-        self.replication.copies().set_node_removed(false);
+        self.replication.copies().set_standing(Standing::Member);
         if std::mem::take(&mut self.has_drained) {
             self.nodes.set_admission(Calls::Open);
         }

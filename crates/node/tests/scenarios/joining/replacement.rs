@@ -10,6 +10,7 @@ use tandem_test_kit::{Phone, wait_until};
 
 use super::hosts::Hosts;
 use super::join_secrets::{SECRET, VOTER_SECRET, founded};
+use crate::failover::expect_copies;
 use crate::receiver::Receiver;
 use crate::support::TANDEM;
 
@@ -221,6 +222,43 @@ fn survivor_joins_the_restored_cluster_with_its_records() {
     hosts.join(2, &hosts.tandem("cluster token create"));
     assert_eq!(hosts.members().len(), 2);
     expect_records(&hosts, 1);
+}
+
+#[test]
+fn call_that_ends_before_its_gateway_joins_the_restored_cluster_has_a_record() {
+    let mut hosts = Hosts::new();
+    hosts.serve(1, &["--init"]);
+    hosts.wait_until_ready(1);
+    route_calls(&hosts);
+    hosts.join(2, &hosts.tandem("cluster token create"));
+    let token_file = hosts.file("token", "");
+    let file = hosts.file("gateway.toml", "[rtp]\ninitial_timeout = \"5s\"\n");
+    let url = hosts.url(3);
+    let options = [
+        "--join",
+        &url,
+        "--token-file",
+        &token_file,
+        "--config",
+        &file,
+    ];
+    hosts.serve(2, &options);
+    hosts.wait_until_ready(2);
+    restore(&mut hosts, &[], 3);
+    let gateway = SocketAddr::new(hosts.ip(2), 5060);
+    let mut phone = Phone::new(gateway, "anna", "100", Codec::Pcmu, 440.0);
+    phone.call();
+    expect_copies(SocketAddr::new(hosts.ip(1), 7880), "standby", 1);
+
+    // The standby falls silent, and so does the phone. So the gateway cannot tell whether the call has moved.
+    hosts.signal(1, "STOP");
+    hosts.file("token", &hosts.tandem("cluster token create"));
+    hosts.expect_refusal(2, "start it again to join that");
+    hosts.serve(2, &options);
+    hosts.wait_until_ready(2);
+
+    expect_records(&hosts, 1);
+    assert!(hosts.tandem("call list -o jsonl").contains("media-timeout"));
 }
 
 #[test]

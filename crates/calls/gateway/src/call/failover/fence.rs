@@ -11,7 +11,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_call::Output;
-use tandem_failover_io::Ownership;
+use tandem_failover_io::{Ownership, Standing};
 use tandem_model::{CallId, ReasonCode};
 use tandem_rooms::Checkpoint;
 use tandem_sip_proto::Endpoint;
@@ -25,7 +25,7 @@ use crate::command::orders::RoomBridge;
 use crate::pending_byes::MAX_SKIPPED_REQUESTS;
 use crate::services::Services;
 
-/// How long a removed node waits for a sign of the peer, before it leaves the end of a call to its cluster.
+/// How long a node that is no member any more waits for a sign of the peer, before it drops a call without a BYE.
 const REMOVED_NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The next output of a call, unless it is a BYE that must wait. The call is then suspended.
@@ -184,12 +184,20 @@ fn continue_suspended(call: &mut LiveCall, cx: &mut CallContext<'_>) {
     let held_in_doubt = end_guard
         .held_for(cx.now)
         .filter(|_| ownership == Ownership::InDoubt);
-    // The cluster continues the calls of a removed node or reports their ends, and never tells that node.
-    if held_in_doubt > Some(REMOVED_NODE_TIMEOUT)
-        && cx.services.replication.copies().is_node_removed()
-    {
-        tracing::debug!(call = %call.id, "a removed node leaves a call to its cluster");
-        return drop_fenced(call, cx);
+    if held_in_doubt > Some(REMOVED_NODE_TIMEOUT) {
+        match cx.services.replication.copies().standing() {
+            Standing::Member => {}
+            // The cluster continues the calls of a removed node or reports their ends, and never tells that node.
+            Standing::Removed => {
+                tracing::debug!(call = %call.id, "a removed node leaves a call to its cluster");
+                return drop_fenced(call, cx);
+            }
+            // No other node will write the record. A BYE could still end the call at a survivor that is out of reach.
+            Standing::ClusterReplaced => {
+                let reason = end_guard.take().unwrap_or(ReasonCode::NodeLost);
+                return drop_call(call, reason, cx);
+            }
+        }
     }
     if !suspension.try_end(
         ownership,
