@@ -105,8 +105,8 @@ reasons! {
     Draining = "draining", Node, "The gateway is shutting down.", "Use another gateway, or try again later.";
     /// The node has not received the trunks and rules of its cluster.
     NotReady = "not-ready", Node, "The gateway has not received the trunks and rules yet.", "Use another gateway. /readyz of this one tells what it waits for.";
-    /// The node has reached its limit of calls.
-    Overloaded = "overloaded", Node, "The gateway has reached its limit of calls.", "Add a gateway, or raise limits.calls.";
+    /// The node has reached its limit of calls, or its records or copies have fallen behind.
+    Overloaded = "overloaded", Node, "The gateway has reached its limit of calls, or cannot store or copy its calls in time.", "Add a gateway, or raise limits.calls. If tandem status says that changes of calls are late, check the processors and the disk.";
     /// The source has too many calls, or too many unconfirmed ones.
     SourceLimit = "source-limit", Caller, "The caller's address has used up its share of calls.", "List the address in the trunk's allowed_addresses, and check that the peer sends ACK.";
     /// The peer violated the SIP protocol.

@@ -20,6 +20,7 @@ use tandem_tasks::lock;
 use tokio::sync::Notify;
 
 use crate::Standing;
+use crate::backlogs::Backlogs;
 use crate::purge::{NotPurged, Purges};
 
 /// The maximum size of a call's saved state, so that each batch fits into a gRPC message.
@@ -41,6 +42,7 @@ pub struct CallCopies {
     written_version: AtomicU64,
     is_writing: AtomicBool,
     purges: Purges,
+    backlogs: Backlogs,
 }
 
 impl CallCopies {
@@ -55,6 +57,7 @@ impl CallCopies {
             written_version: AtomicU64::new(0),
             is_writing: AtomicBool::new(false),
             purges: Purges::default(),
+            backlogs: Backlogs::new(),
         }
     }
 
@@ -70,6 +73,7 @@ impl CallCopies {
         if saved.state.len() > MAX_STATE_OCTETS {
             tracing::warn!(call = %id, "a call is too large to be copied: shorten its attributes");
         } else if self.protocol().save(id, saved) {
+            self.backlogs.add(self.is_clustered());
             self.wake();
         }
     }
@@ -77,6 +81,7 @@ impl CallCopies {
     /// Removes the copies of a call, so that no process continues it. A contested orphan is given back instead.
     pub fn end(&self, id: &CallId) -> End {
         let end = self.protocol().end(id);
+        self.backlogs.add(self.is_clustered());
         self.wake();
         end
     }
@@ -96,6 +101,10 @@ impl CallCopies {
 
     pub(crate) fn purges(&self) -> &Purges {
         &self.purges
+    }
+
+    pub(crate) fn backlogs(&self) -> &Backlogs {
+        &self.backlogs
     }
 
     /// See [`Protocol::saved`].

@@ -75,8 +75,11 @@ impl Driver {
     pub(crate) async fn run(mut self, stopping: CancellationToken) {
         let mut liveness = self.replication.nodes().watch_liveness();
         let mut gives_up_at = None;
+        let backlog = Arc::clone(&self.replication.copies().backlogs().driver);
         loop {
+            backlog.begin_batch();
             let due_at = self.step();
+            backlog.end_batch(Instant::now());
             if let Some(deadline) = gives_up_at
                 && (Instant::now() >= deadline || self.replication.copies().protocol().is_flushed())
             {

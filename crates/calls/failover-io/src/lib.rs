@@ -12,6 +12,7 @@
 //!
 //! Only the gateway reads the *saved state* in a copy, from which the call is continued.
 
+mod backlogs;
 mod client;
 mod copies;
 mod driver;

@@ -60,6 +60,8 @@ impl Failover {
     /// Continues the calls of the last process, and begins to copy calls and to watch other gateways. Call it once.
     pub fn start(&self, gateway: Arc<dyn Resume>) {
         let replication = Arc::clone(&self.replication);
+        let capacity = replication.nodes().capacity();
+        replication.copies().backlogs().limit(capacity);
         let mut driver = Driver::new(Arc::clone(&replication), gateway);
         // A single node adopts its calls in this step. The writer comes later, because it replaces the journal.
         driver.step();

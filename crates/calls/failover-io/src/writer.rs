@@ -18,6 +18,9 @@ use crate::{CallCopies, Replication};
 pub(crate) const BATCH_PAUSE: Duration = Duration::from_millis(5);
 /// The most time between two writes while calls last, and the pause after a failure.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+/// That of the SIP threads. They would otherwise answer calls, or wait for the lock of the copies, while this thread waits
+/// for a processor.
+const NICENESS: i32 = -15;
 
 /// Runs until `stopping` is cancelled, and then writes the last changes.
 /// The writer has a thread of its own, because a task would wake three threads for each batch.
@@ -52,14 +55,19 @@ pub(crate) fn write_changes(
     mut journal: CallFile,
     stopping: &CancellationToken,
 ) {
+    // Without the privilege, no other thread has a higher priority either.
+    let _ = rustix::process::setpriority_process(None, NICENESS);
     copies.set_writer(std::thread::current());
+    let backlog = &copies.backlogs().writer;
     let purges = copies.purges();
     let mut has_failed = false;
     loop {
         let is_stopping = stopping.is_cancelled();
         let written_at = Instant::now();
         let purge = purges.last_request();
+        backlog.begin_batch();
         let result = copies.while_writing(|| journal.write(copies, purges.max_age(), written_at));
+        backlog.end_batch(Instant::now());
         if journal.is_purged() {
             purges.complete(purge);
         }
@@ -77,7 +85,13 @@ pub(crate) fn write_changes(
         if is_stopping && (has_failed || copies.protocol().is_disk_up_to_date()) {
             return;
         }
-        while !stopping.is_cancelled() && (has_failed || copies.protocol().is_disk_up_to_date()) {
+        while !stopping.is_cancelled() {
+            backlog.begin_batch();
+            if !has_failed && !copies.protocol().is_disk_up_to_date() {
+                break;
+            }
+            // Not every change is for the disk, and a broken disk must reject no calls.
+            backlog.end_batch(Instant::now());
             // Without calls, the age of the file does not matter, and it needs no refresh.
             let refresh = (has_failed || calls > 0).then_some(written_at + REFRESH_INTERVAL);
             let expiry = journal.expiry(purges.max_age()).filter(|_| !has_failed);

@@ -3,6 +3,8 @@
 use std::fs;
 use std::time::Duration;
 
+use nix::sys::stat::Mode;
+use nix::unistd::mkfifo;
 use serde_json::json;
 use tandem_test_kit::{talk, until};
 
@@ -66,6 +68,42 @@ fn late_invites_get_503_and_calls_go_on() {
     anna.answered(2);
     phone(&node, "carl").call();
     await_metric(&node, "tandem_sip_messages_total{kind=\"overloaded\"} 20");
+}
+
+#[test]
+fn journal_that_falls_behind_rejects_new_calls() {
+    let data = tempfile::tempdir().expect("a folder");
+    reserve_rtp_ports(data.path(), 600);
+    // The writer waits for a reader of this pipe, as for a disk that stalls.
+    let snapshot = data.path().join("data/calls.new");
+    fs::create_dir(data.path().join("data")).expect("created");
+    mkfifo(&snapshot, Mode::S_IRWXU).expect("a pipe");
+    let node = node(data.path(), "");
+    let trunk = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
+    node.sip_api("CreateSIPInboundTrunk", &trunk);
+    let mut anna = phone(&node, "anna");
+    anna.call();
+    let try_call = || {
+        let phone = phone(&node, "bert");
+        phone.invite(1, "");
+        phone.expect("a final response", |message| message.status() >= 200)
+    };
+
+    let rejection = until("a call is rejected", || {
+        Some(try_call()).filter(|response| response.status() == 503)
+    });
+    let reason = rejection.header_by_text(b"Reason").expect("a reason");
+    assert!(String::from_utf8_lossy(reason).contains("\"overloaded"));
+    let (_, health) = node.post("/twirp/tandem.admin.v1.Admin/GetHealth", &json!({}));
+    assert!(health.to_string().contains("reach calls.journal too late"));
+    anna.invite(2, "");
+    anna.answered(2);
+
+    // The writes fail from now on, which is no reason to reject calls.
+    drop(fs::File::open(snapshot).expect("opened"));
+    until("a call is answered", || {
+        (try_call().status() == 200).then_some(())
+    });
 }
 
 #[test]

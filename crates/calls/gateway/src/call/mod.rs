@@ -465,7 +465,7 @@ impl<'a> CallContext<'a> {
     /// Why this gateway has no capacity for a new call. A call that it takes over is only checked by `is_full`, because
     /// a refusal for load would lose that call.
     fn overload(&self) -> Option<ReasonCode> {
-        if self.is_full() {
+        if self.is_full() || self.services.capacity().rejects_for_backlog(self.now) {
             return Some(ReasonCode::Overloaded);
         }
         let is_exhausted = self.services.capacity().is_exhausted();

@@ -1,7 +1,13 @@
 //! Counts new calls with an agent against what the media threads can still carry, so that a burst of calls cannot
-//! overload the node between two measurements of its load.
+//! overload the node between two measurements of its load. Also watches the work that protects calls against a crash.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::Instant;
+
+use tandem_tasks::lock;
+
+use super::backlog::Backlog;
 
 /// The capacity of a node's media threads for new calls. Each measurement of the load sets a limit, and the SIP threads
 /// count calls against it. Before the first measurement there is no limit.
@@ -10,6 +16,7 @@ pub struct Capacity {
     agent_calls: AtomicU64,
     max_agent_calls: AtomicU64,
     expects_agents: AtomicBool,
+    backlogs: Mutex<Vec<Arc<Backlog>>>,
 }
 
 impl Default for Capacity {
@@ -18,6 +25,7 @@ impl Default for Capacity {
             agent_calls: AtomicU64::new(0),
             max_agent_calls: AtomicU64::new(u64::MAX),
             expects_agents: AtomicBool::new(false),
+            backlogs: Mutex::default(),
         }
     }
 }
@@ -27,6 +35,22 @@ impl Capacity {
     #[must_use]
     pub fn is_exhausted(&self) -> bool {
         self.vacancy() == 0
+    }
+
+    /// Lets a backlog reject new calls from now on.
+    pub fn watch(&self, backlog: Arc<Backlog>) {
+        lock(&self.backlogs).push(backlog);
+    }
+
+    /// Whether a new call must be rejected, because the records or copies of the present ones are late. That raises a
+    /// health check.
+    #[must_use]
+    pub fn rejects_for_backlog(&self, now: Instant) -> bool {
+        lock(&self.backlogs)
+            .iter()
+            .find(|backlog| backlog.is_behind(now))
+            .inspect(|backlog| backlog.report_rejection())
+            .is_some()
     }
 
     /// How many more calls with an agent may begin.

@@ -1,5 +1,6 @@
 //! The state of the cluster's nodes, from their heartbeats.
 
+mod backlog;
 mod capacity;
 mod certificate;
 mod close_watch;
@@ -31,6 +32,7 @@ use tandem_tasks::Spawner;
 use tandem_tasks::lock;
 use tokio::sync::watch;
 
+pub use backlog::{Backlog, BacklogLimit};
 pub use capacity::Capacity;
 pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
