@@ -8,6 +8,7 @@ use std::time::Duration;
 use tandem_model::Region;
 
 use crate::StoreError;
+use crate::spool::SPOOL_FILES;
 use crate::sql::remove_file;
 
 pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
@@ -46,6 +47,7 @@ impl StoreConfig {
     pub fn delete_files(&self) -> io::Result<()> {
         ["replicas.json", "outbox.db", "replay.db", "calls.db"]
             .into_iter()
+            .chain(SPOOL_FILES)
             .try_for_each(|name| remove_file(&self.dir.join(name)))
     }
 }

@@ -2,20 +2,29 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::{Duration, Instant};
 
+use crossbeam_channel::Sender;
 use tandem_call_log::{CallRecord, RecordChange, RecordSink};
 use tandem_limits::ProjectShares;
+use tandem_membership::nodes::{Backlog, BacklogLimit};
 use tandem_model::{ProjectId, SpeechUsage, Timestamp};
 use tandem_tasks::lock;
 
 use crate::gaps::{GapCause, GapFiles};
 use crate::progress::report_dropped;
+use crate::spool::Spool;
 
 /// The most changes that wait. The writer takes them five times a second, so only a stalled disk fills the queue.
 const MAX_QUEUED: usize = 100_000;
 /// The most refused calls among them, and the most attempts of a flood.
 const MAX_REFUSED: usize = 2_000;
 const MAX_FLOODED: usize = 200;
+/// Generous, because the spool has these changes meanwhile. They only lack their copy at a second node.
+const BACKLOG_LIMIT: BacklogLimit = BacklogLimit {
+    delay: Duration::from_secs(2),
+    changes: 1_000,
+};
 
 /// Clones share the queue.
 #[derive(Clone)]
@@ -24,12 +33,17 @@ pub(crate) struct Intake {
     /// Summed for each project, which bounds its size.
     late_speech: Arc<Mutex<BTreeMap<ProjectId, SpeechUsage>>>,
     wake_writer: Arc<dyn Fn() + Send + Sync>,
+    spool: Arc<Spool>,
+    wake_spool: Sender<()>,
+    /// Counts only the changes of answered calls.
+    backlog: Arc<Backlog>,
 }
 
 #[derive(Default)]
 struct Queue {
-    /// Boxed, so that a SIP thread copies little when the queue grows.
-    changes: Vec<(RecordChange, Box<CallRecord>)>,
+    changes: Vec<(RecordChange, Arc<CallRecord>)>,
+    /// The half of the spool that shares the changes of answered calls.
+    half: usize,
     refused: ProjectShares,
     flooded: ProjectShares,
     /// The earliest start of an answered call whose change found the queue full.
@@ -40,21 +54,52 @@ struct Queue {
 
 impl Intake {
     /// `wake_writer` is called for the first end of an answered call after each [`Self::take`], and must not block.
-    pub(crate) fn new(wake_writer: impl Fn() + Send + Sync + 'static) -> Self {
+    pub(crate) fn new(
+        spool: Arc<Spool>,
+        wake_spool: Sender<()>,
+        wake_writer: impl Fn() + Send + Sync + 'static,
+    ) -> Self {
         Self {
             queue: Arc::default(),
             late_speech: Arc::default(),
             wake_writer: Arc::new(wake_writer),
+            spool,
+            wake_spool,
+            backlog: Arc::new(Backlog::new("records/outbox.db", BACKLOG_LIMIT)),
         }
     }
 
+    pub(crate) fn spool(&self) -> &Arc<Spool> {
+        &self.spool
+    }
+
+    pub(crate) fn backlogs(&self) -> [Arc<Backlog>; 2] {
+        [self.spool.backlog(), &self.backlog].map(Arc::clone)
+    }
+
     /// Empties the queue, and notes a gap if it has overflowed. The SIP threads cannot wait for the disk to do that.
+    /// [`Self::finish`] must follow.
     pub(crate) fn take(&self, gaps: &GapFiles) -> Vec<(RecordChange, Box<CallRecord>)> {
-        let queue = std::mem::take(&mut *self.queue());
+        self.backlog.begin_batch();
+        let mut current = self.queue();
+        let queue = std::mem::take(&mut *current);
+        current.half = 1 - queue.half;
+        drop(current);
         if let Some(since) = queue.dropped_since {
             gaps.note(GapCause::Dropped, since);
         }
-        queue.changes
+        queue
+            .changes
+            .into_iter()
+            .map(|(change, record)| (change, Box::new(Arc::unwrap_or_clone(record))))
+            .collect()
+    }
+
+    /// Notes that the changes of the last [`Self::take`] are in the outbox, or that a gap stands for them.
+    pub(crate) fn finish(&self) {
+        let taken = 1 - self.queue().half;
+        self.spool.clear(taken);
+        self.backlog.end_batch(Instant::now());
     }
 
     pub(crate) fn take_late_speech(&self) -> BTreeMap<ProjectId, SpeechUsage> {
@@ -68,18 +113,28 @@ impl Intake {
 
 impl RecordSink for Intake {
     fn record_changed(&self, change: RecordChange, record: Box<CallRecord>) {
+        let record = Arc::<CallRecord>::from(record);
+        let is_answered = record.times.answered.is_some();
         let mut queue = self.queue();
         if queue.changes.len() >= MAX_QUEUED {
             let started = record.times.answered.map(|_| record.times.started);
             queue.dropped_since = queue.dropped_since.into_iter().chain(started).min();
             return report_dropped(1);
         }
-        let is_end = change == RecordChange::Ended && record.times.answered.is_some();
+        let is_end = change == RecordChange::Ended && is_answered;
         let is_first_end = is_end && !std::mem::replace(&mut queue.has_end, true);
         if let Some(change) = queue.admit(change, &record) {
+            if is_answered {
+                self.spool.add(queue.half, change, Arc::clone(&record));
+                self.backlog.add(Instant::now());
+            }
             queue.changes.push((change, record));
         }
         drop(queue);
+        if is_answered {
+            // A full queue means that it is woken already.
+            let _ = self.wake_spool.try_send(());
+        }
         if is_first_end {
             (self.wake_writer)();
         }

@@ -26,6 +26,7 @@ mod reader;
 mod recordings;
 mod replay;
 mod replication;
+mod spool;
 mod sql;
 mod stats;
 mod store;

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
-use crossbeam_channel::bounded;
+use crossbeam_channel::{Sender, bounded};
 use tandem_call_log::CallLog;
+use tandem_membership::nodes::Backlog;
 use tandem_peers::ClockCheck;
 use tandem_sip_trace::Capture;
 use tandem_wire::internal as wire;
@@ -23,6 +24,7 @@ use crate::outbox::OutboxFile;
 use crate::progress::{Progress, State};
 use crate::reader::Databases;
 use crate::replay::Replayer;
+use crate::spool::Spool;
 use crate::sql::{Server, random_id};
 use crate::writer::{Command, Writer};
 use crate::{CallStore, Copies, StoreConfig};
@@ -46,11 +48,14 @@ pub struct StoreNode {
     pub clock: ClockCheck,
 }
 
-/// Owns the writer of the outbox, and a thread for each database.
+/// Owns the writers of the spool and of the outbox, and a thread for each database.
 pub struct StoreOwner {
     store: CallStore,
     outbox: OutboxFile,
     writer: JoinHandle<()>,
+    spooler: JoinHandle<()>,
+    wake_spool: Sender<()>,
+    backlogs: [Arc<Backlog>; 2],
     appliers: Vec<JoinHandle<()>>,
     running: watch::Sender<()>,
 }
@@ -95,16 +100,19 @@ impl StoreOwner {
         let commands = Arc::new(commands);
         let (wake_local, local_woken) = bounded(1);
         let (wake_postgres, postgres_woken) = bounded(1);
+        let (wake_spool, spool_woken) = bounded(1);
+        let spool = Arc::new(Spool::new(&config.dir, author.clone()));
 
         // Weak, because the writer has an intake too, and stops when the last sender of its commands is dropped.
         let to_writer = Arc::downgrade(&commands);
-        let intake = Intake::new(move || {
+        let intake = Intake::new(Arc::clone(&spool), wake_spool.clone(), move || {
             if let Some(commands) = to_writer.upgrade() {
                 // If too many commands wait, the regular flush writes the end.
                 let _ = commands.try_send(Command::FlushEnd);
             }
         });
         node.calls.store_in(Box::new(intake.clone()));
+        let backlogs = intake.backlogs();
         let entries = Entries::new(author.clone(), node.capture, config.retention);
         let writer = Writer::new(
             intake,
@@ -114,6 +122,10 @@ impl StoreOwner {
             wake_postgres.clone(),
         );
         let writer = spawn("records", move || writer.run(&queued_commands))?;
+        let is_running = running.subscribe();
+        let spooler = spawn("records-spool", move || {
+            spool.run(&spool_woken, &is_running)
+        })?;
 
         let applier = |target| {
             Applier::new(
@@ -178,6 +190,9 @@ impl StoreOwner {
             store,
             outbox,
             writer,
+            spooler,
+            wake_spool,
+            backlogs,
             appliers,
             running,
         })
@@ -187,6 +202,10 @@ impl StoreOwner {
     #[must_use]
     pub fn store(&self) -> &CallStore {
         &self.store
+    }
+
+    pub(crate) fn backlogs(&self) -> &[Arc<Backlog>] {
+        &self.backlogs
     }
 
     /// The handle for the exchange with other nodes.
@@ -212,7 +231,9 @@ impl StoreOwner {
         self.tell_writer(Command::Stop).await;
         drop(self.running);
         self.store.wake_appliers();
-        let threads = self.appliers.into_iter().chain([self.writer]);
+        // A full queue means that it is woken already.
+        let _ = self.wake_spool.try_send(());
+        let threads = self.appliers.into_iter().chain([self.writer, self.spooler]);
         let _ = spawn_blocking(move || threads.map(JoinHandle::join).count()).await;
         is_drained
     }

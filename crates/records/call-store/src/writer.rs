@@ -63,7 +63,7 @@ pub(crate) struct Writer {
 }
 
 impl Writer {
-    /// Reads the saved positions, which the other threads need before they start.
+    /// Reads the saved positions, which the other threads need before they start, and the spool of the last process.
     pub(crate) fn new(
         intake: Intake,
         entries: Entries,
@@ -77,7 +77,8 @@ impl Writer {
         // The second attempt opens the replacement of a damaged file.
         let opened = file.write(&[], false).or_else(|_| file.write(&[], false));
         progress.report(Storage::Outbox, opened);
-        Self {
+        let spool = Arc::clone(intake.spool());
+        let mut writer = Self {
             intake,
             entries,
             file,
@@ -85,7 +86,13 @@ impl Writer {
             unsaved: Vec::new(),
             progress,
             postgres,
-        }
+        };
+        spool.recover(|entries| {
+            if !entries.is_empty() {
+                writer.store(entries);
+            }
+        });
+        writer
     }
 
     pub(crate) fn run(mut self, commands: &Receiver<Command>) {
@@ -160,6 +167,12 @@ impl Writer {
         for (project, usage) in self.intake.take_late_speech() {
             entries.push(self.entries.late_speech(project, usage));
         }
+        self.store(entries);
+        self.intake.finish();
+    }
+
+    /// Writes these entries after the unsaved ones. If that fails, they are unsaved too.
+    fn store(&mut self, mut entries: Vec<wire::RecordEntry>) {
         let had_unsaved = !self.unsaved.is_empty();
         entries.splice(..0, std::mem::take(&mut self.unsaved));
         if self.write(&entries, false).is_ok() {

@@ -89,6 +89,9 @@ impl Records {
             GapFiles::in_dir(&config.dir).note(GapCause::Restored, EPOCH);
         }
         let owner = StoreOwner::open(config.clone(), node).await?;
+        for backlog in owner.backlogs() {
+            nodes.capacity().watch(Arc::clone(backlog));
+        }
         let store = owner.store().clone();
         let peers = RecordPeers::new(store.clone(), Arc::clone(nodes));
         let replicator = Arc::new(Replicator::new(peers.clone(), owner.copies(), &config.dir));

@@ -12,6 +12,8 @@ use tandem_test_kit::{PostgresServer, TIMEOUT, until_async};
 use crate::records::{call, failed};
 use crate::support::Node;
 
+const SPOOL: [&str; 2] = ["spool-0", "spool-1"];
+
 async fn problem(node: &Node) -> String {
     let first = async || {
         node.store()
@@ -53,6 +55,37 @@ async fn records_wait_while_the_file_is_locked() {
     drop(other);
     recovery(&node).await;
     assert_eq!(node.all().await, [1]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn answered_calls_survive_a_crash_before_their_flush() {
+    let node = Node::start(None).await;
+    let other = rusqlite::Connection::open(node.file("outbox.db")).unwrap();
+    other.busy_timeout(TIMEOUT).unwrap();
+    // The lock holds each flush up for a second, in which the spool is as a crash would leave it.
+    other.execute_batch("BEGIN IMMEDIATE").unwrap();
+    let read_spool = || SPOOL.map(|name| fs::read(node.file(name)).unwrap_or_default());
+    let spool = until_async("both calls are spooled", async || {
+        let spool = read_spool();
+        node.calls.resume(call(1));
+        node.end(&call(2));
+        let text = String::from_utf8_lossy(&spool.concat()).into_owned();
+        (text.contains("1@carrier.test") && text.contains("2@carrier.test")).then_some(spool)
+    })
+    .await;
+    drop(other);
+    recovery(&node).await;
+    assert_eq!(read_spool().concat(), [0; 0]);
+
+    let next = Node::start(None).await.restart_after(|config| {
+        for (name, octets) in SPOOL.iter().zip(spool) {
+            fs::write(config.dir.join(name), octets).unwrap();
+        }
+    });
+    let next = next.await;
+    assert_eq!(next.all().await, [2]);
+    assert_eq!(next.store().abandoned(Duration::ZERO).await.len(), 1);
+    assert!(!SPOOL.iter().any(|name| next.file(name).exists()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
