@@ -18,6 +18,10 @@ TRANSACTION_SECONDS = 64 * RETRANSMIT_SECONDS
 DIAL_SECONDS = 4
 
 
+def caller_of(invite: Message) -> str:
+    return re.search("sip:([^@]*)", invite["From"])[1]
+
+
 class Quirk(enum.Enum):
     """A way in which a peer makes it harder to move its call."""
 
@@ -250,9 +254,16 @@ class BookkeepingCarrier(RegionalPhone):
         return 481 if ";tag=" in request["To"] else 200
 
     def answer(self, invite):
-        caller = re.search("sip:([^@]*)", invite["From"])[1]
+        leg = self.add_callee(invite)
+        self.accept(leg)
+        return leg
+
+    def add_callee(self, invite: Message) -> Leg:
+        caller = caller_of(invite)
         quirk = self.callee_quirks.get(caller, Quirk.NONE)
         leg = self.legs[invite["Call-ID"]] = self.leg_class(self, self.dialog_of(invite), caller, quirk)
+        return leg
+
+    def accept(self, leg: Leg) -> None:
         leg.answered_at = time.time()
         threading.Thread(target=leg.expect_ack, daemon=True).start()
-        return leg
