@@ -293,6 +293,16 @@ const GROUPS: &[Group] = &[
                 "The gaps in 100 calls when a host or a region falls silent; needs root or sudo",
             ),
             Task::script(
+                "long stalls",
+                "tests/regions/busy-hosts",
+                "200 calls outlive `kill -9` and the loss of a region, each after ten `MINUTES` of stalls; needs root or sudo",
+            ),
+            Task::script(
+                "long overload",
+                "tests/failover/overload",
+                "Answered calls keep their records when an overloaded gateway is killed",
+            ),
+            Task::script(
                 "long restarts",
                 "tests/regions/rolling-restart",
                 "Nine nodes restart in turn under 100 calls and 10 agents; needs root or sudo",
