@@ -426,7 +426,10 @@ pub(crate) fn participant(info: wire::ParticipantInfo) -> Result<ParticipantInfo
         },
         version: info.version,
         permissions: info.permissions.map(permissions).unwrap_or_default(),
-        client: ClientFeatures::default(),
+        client: ClientFeatures {
+            protocol: info.client_protocol,
+            capabilities: info.capabilities,
+        },
         tracks,
     })
 }
@@ -443,7 +446,10 @@ fn track(info: wire::TrackInfo) -> Result<TrackInfo, Status> {
         is_muted: info.muted,
         width: info.width,
         height: info.height,
-        features: TrackFeatures::default(),
+        features: TrackFeatures {
+            encryption: info.encryption,
+            audio: info.audio_features,
+        },
     })
 }
 

@@ -369,6 +369,8 @@ pub(crate) fn participant(info: &ParticipantInfo) -> wire::ParticipantInfo {
         version: info.version,
         tracks: info.tracks.iter().map(track).collect(),
         permissions: Some(permissions(&info.permissions)),
+        client_protocol: info.client.protocol,
+        capabilities: info.client.capabilities.clone(),
     }
 }
 
@@ -384,6 +386,8 @@ fn track(info: &TrackInfo) -> wire::TrackInfo {
         muted: info.is_muted,
         width: info.width,
         height: info.height,
+        encryption: info.features.encryption,
+        audio_features: info.features.audio.clone(),
     }
 }
 
