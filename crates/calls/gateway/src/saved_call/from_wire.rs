@@ -101,7 +101,7 @@ fn info(call: &mut wire::SavedCall, entry: Option<&Entry>) -> Option<CallInfo> {
         // The gateway finds the account in its catalog.
         account: None,
         bridge: entry.and_then(|entry| entry.attributes.get(attribute::BRIDGE_ID).cloned()),
-        hops_left: None,
+        hops_left: call.hops_left.and_then(|hops| hops.try_into().ok()),
     })
 }
 
@@ -280,6 +280,7 @@ fn session(media: wire::SavedMedia) -> Option<SavedSession> {
             .into_iter()
             .filter(|codec| media.codecs.iter().any(|name| name == codec.name()))
             .collect(),
+        prefers_wideband: !media.keeps_codec_order,
         encryption: match (media.requires_encryption, media.allows_encryption) {
             (true, _) => Encryption::Require,
             (false, true) => Encryption::Allow,

@@ -56,9 +56,9 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         account: _,
         // An attribute of the participant.
         bridge: _,
-        // Not saved: these are only needed to call the callees, which have already rung when a call is resumed.
+        // Not saved: it is only needed to call the callees, which have already rung when a call is resumed.
         instance: _,
-        hops_left: _,
+        hops_left,
     } = info;
     let max_nanos = u64::try_from(max_duration.as_nanos()).unwrap_or(u64::MAX);
     let verdict = record.verdict.as_ref();
@@ -69,6 +69,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
     };
     let message = wire::SavedCall {
         dials,
+        hops_left: hops_left.map(u32::from),
         sensitive_inputs: sensitive_inputs.into_iter().map(String::from).collect(),
         record: self::record(&record),
         dialog: Some(self::dialog(dialog)),
@@ -235,6 +236,7 @@ fn media(session: SavedSession, trust: Trust) -> wire::SavedMedia {
             .iter()
             .map(|codec| codec.name().to_owned())
             .collect(),
+        keeps_codec_order: !session.policy.prefers_wideband,
         allows_encryption: session.policy.encryption != Encryption::Disable,
         requires_encryption: session.policy.encryption == Encryption::Require,
         is_admitted: trust == Trust::Admitted,
