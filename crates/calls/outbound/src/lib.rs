@@ -63,3 +63,6 @@ pub use transfer::{TransferError, TransferRequest, Transferred};
 pub use trunk_choice::{ChoiceStage, ChosenTrunk, LimitCheck, TrunkChooser};
 pub use trunk_health::{TrunkFailure, TrunkHealth};
 pub use trunk_route::{NamedTrunk, TrunkRoute, TrunkRouter};
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -11,6 +11,8 @@ mod from_wire;
 mod informed;
 mod ledger;
 mod owner_codec;
+#[cfg(test)]
+mod round_trip_tests;
 mod router;
 mod sender;
 #[cfg(test)]

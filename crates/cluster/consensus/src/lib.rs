@@ -80,3 +80,6 @@ pub use status::{LogHealth, MemberStatus, Role, Status};
 pub use store::SimulatedDisk;
 pub use submit::{NotApplied, Recorded, SubmitError, Unknown};
 pub use types::{DiskId, NodeId};
+
+#[cfg(test)]
+mod round_trip_tests;

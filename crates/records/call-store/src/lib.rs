@@ -48,3 +48,6 @@ pub use recordings::{IndexedRecording, RecordingIndex, RecordingSearch};
 pub use replication::{CallFeed, ClusterStats, OLDER_NODE, RecordPeers, Records, RecordsService};
 pub use stats::{Dimension, Stats, Sums};
 pub use store::{CallStore, Scope};
+
+#[cfg(test)]
+mod round_trip_tests;

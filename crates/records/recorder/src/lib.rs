@@ -57,3 +57,6 @@ pub use recorder::{Recorder, RecorderOwner};
 pub use recording::{Labels, Recording, RecordingEvent, RecordingEvents, Request, Status};
 pub use route::{Channels, Route, Voices};
 pub use sample_rate::SampleRate;
+
+#[cfg(test)]
+mod round_trip_tests;

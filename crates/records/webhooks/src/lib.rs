@@ -39,3 +39,6 @@ pub use record::Subject;
 pub use replication::{WebhookReplication, WebhookReplicationService};
 pub use retry::RetryPolicy;
 pub use webhooks::{Webhooks, WebhooksOwner};
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -297,3 +297,6 @@ impl From<ForwardError> for ApiError {
         }
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -102,7 +102,7 @@ fn reply(outcome: wire::AudioOutcome) -> wire::CheckAudioReply {
     }
 }
 
-fn live_reply(audio: MovedAudio) -> wire::CheckAudioReply {
+pub(super) fn live_reply(audio: MovedAudio) -> wire::CheckAudioReply {
     match audio {
         MovedAudio::Awaited => reply(wire::AudioOutcome::Awaited),
         MovedAudio::Arrived { offers } => wire::CheckAudioReply {
@@ -114,7 +114,7 @@ fn live_reply(audio: MovedAudio) -> wire::CheckAudioReply {
     }
 }
 
-fn ended_reply(reason: ReasonCode) -> wire::CheckAudioReply {
+pub(super) fn ended_reply(reason: ReasonCode) -> wire::CheckAudioReply {
     if reason == ReasonCode::AudioNotMoved {
         return reply(wire::AudioOutcome::Missing);
     }
@@ -125,7 +125,7 @@ fn ended_reply(reason: ReasonCode) -> wire::CheckAudioReply {
 }
 
 /// `None` if the gateway must be asked again.
-fn verdict(reply: Result<wire::CheckAudioReply, Status>) -> Option<AudioOutcome> {
+pub(super) fn verdict(reply: Result<wire::CheckAudioReply, Status>) -> Option<AudioOutcome> {
     let reply = match reply {
         Ok(reply) => reply,
         Err(error) if error.code() == Code::Unimplemented => {

@@ -141,3 +141,6 @@ pub enum OfferOutcome {
     /// The other gateway has not replied, and may have the call.
     Unknown,
 }
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -158,3 +158,6 @@ impl fmt::Debug for SavedCall {
         write!(formatter, "SavedCall({})", self.record.id)
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

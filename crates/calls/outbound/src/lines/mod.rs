@@ -339,3 +339,6 @@ impl Lines {
         });
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -225,3 +225,6 @@ impl PhoneRegistry {
         CatalogDirectory(self.plane.cluster_catalog())
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -161,3 +161,6 @@ impl Ends {
         Ok(reply.is_accepted)
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -20,6 +20,8 @@ mod index;
 mod key;
 mod last_versions;
 mod reader;
+#[cfg(test)]
+mod round_trip_tests;
 mod rows;
 mod segment;
 mod table;

@@ -54,3 +54,6 @@ const PURGE_CHUNK_KEYS: usize = 1_000;
 /// Size of sled's page cache for the log, in bytes. Small, because the newest entries are in memory anyway, and older
 /// ones are read once: at a start, or for a node that catches up.
 const LOG_CACHE_BYTES: u64 = 2 << 20;
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -160,7 +160,7 @@ impl Mark {
         Ok(())
     }
 
-    fn encode(&self) -> [u8; FILE_BYTES] {
+    pub(super) fn encode(&self) -> [u8; FILE_BYTES] {
         let message = wire::Watermark {
             vote: self.vote.as_ref().map(vote_to_wire),
             last: self.last.as_ref().map(log_id_to_wire),
@@ -175,7 +175,7 @@ impl Mark {
         bytes
     }
 
-    fn decode(bytes: &[u8; FILE_BYTES]) -> Option<Self> {
+    pub(super) fn decode(bytes: &[u8; FILE_BYTES]) -> Option<Self> {
         let (checksum, content) = bytes.split_at(CHECKSUM_BYTES);
         if checksum != crc32fast::hash(content).to_le_bytes() {
             return None;

@@ -416,3 +416,6 @@ impl Nodes {
             .gateway_view(node, state, &heartbeat.held_ips)
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -176,3 +176,6 @@ impl Records {
         false
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

@@ -368,3 +368,6 @@ impl OwnRooms for Rooms {
         self.instance_of(room)
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;

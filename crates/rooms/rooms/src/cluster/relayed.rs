@@ -69,7 +69,7 @@ impl Entry {
         })
     }
 
-    fn join(&self, sink: Arc<dyn ParticipantSink>) -> Result<Join, Status> {
+    pub(super) fn join(&self, sink: Arc<dyn ParticipantSink>) -> Result<Join, Status> {
         let request = self.request.clone();
         Ok(Join {
             room: from_wire::name(&request.room)?,

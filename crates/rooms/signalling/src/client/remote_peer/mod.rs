@@ -218,4 +218,6 @@ async fn pass_events(
 }
 
 #[cfg(test)]
+mod round_trip_tests;
+#[cfg(test)]
 mod tests;
