@@ -125,27 +125,13 @@ fn elections_and_repairs() {
         "VoteRequest VoteReply TransferLeaderRequest RepairRequest",
     )
     .run(|s| {
-        let request = fill!(
-            s,
-            VoteRequest {
-                vote: vote(s),
-                last_log_id: s.maybe(log_id),
-                leadership_transfer
-            }
-        );
+        let request = fill! { s, VoteRequest { vote: vote(s), last_log_id: s.maybe(log_id), leadership_transfer } };
         let is_pre_vote = s.any();
         let message = s.send(&vote_request_to_wire(&request, is_pre_vote));
         assert_eq!(message.pre_vote, is_pre_vote);
         assert_eq!(vote_request_from_wire(message).expect("valid"), request);
 
-        let reply = fill!(
-            s,
-            VoteResponse {
-                vote: vote(s),
-                vote_granted,
-                last_log_id: s.maybe(log_id)
-            }
-        );
+        let reply = fill! { s, VoteResponse { vote: vote(s), vote_granted, last_log_id: s.maybe(log_id) } };
         let read = vote_reply_from_wire(s.send(&vote_reply_to_wire(&reply)));
         assert_eq!(read.expect("valid"), reply);
 
@@ -166,13 +152,9 @@ fn snapshot_head() {
         .except("SnapshotHead.base")
         .seeds(12)
         .run(|s| {
-            let meta: SnapshotMeta = fill!(
-                s,
-                SnapshotMeta {
-                    last_log_id: s.maybe(log_id),
-                    last_membership: StoredMembership::new(s.maybe(log_id), membership(s)),
-                }
-            );
+            let meta: SnapshotMeta = fill! { s, SnapshotMeta {
+                last_log_id: s.maybe(log_id), last_membership: StoredMembership::new(s.maybe(log_id), membership(s)),
+            } };
             let mut catalog =
                 ClusterCatalog::restored(s.any(), []).with_revisions_since_change(s.any());
             let project = ProjectId::from_random(s.within(1..u128::MAX));

@@ -20,56 +20,24 @@ fn codec_name(s: &mut Sampler) -> &'static str {
 
 fn record(s: &mut Sampler) -> CallRecord {
     let id: CallId = s.any();
-    fill!(
-        s,
-        CallRecord {
-            room: s.maybe(|s| s.any::<RoomName>().in_project(id.project())),
-            id: id,
-            final_status: s.maybe(|s| s.within(100..700)),
-            codec: s.maybe(codec_name),
-            sip_call_id,
-            direction,
-            parties,
-            times,
-            reason,
-            peer_reason,
-            verdict,
-            identity,
-            media_encryption,
-            media,
-            notices,
-            former_sip_call_ids,
-            details,
-            // The store is only asked for calls that are over.
-            state: CallState::Ended,
-            hold: None,
-        }
-    )
+    fill! { s, CallRecord {
+        room: s.maybe(|s| s.any::<RoomName>().in_project(id.project())), id: id,
+        final_status: s.maybe(|s| s.within(100..700)), codec: s.maybe(codec_name), sip_call_id, direction, parties,
+        times, reason, peer_reason, verdict, identity, media_encryption, media, notices, former_sip_call_ids, details,
+        // The store is only asked for calls that are over.
+        state: CallState::Ended, hold: None,
+    } }
 }
 
 fn trace_entry(s: &mut Sampler) -> Entry {
-    let message = fill!(
-        s,
-        SipMessage {
-            direction: variant!(s, Direction { Received, Sent }),
-            // A trace shows the socket's own address.
-            flow: Flow::new(s.any(), s.any(), s.any()),
-            octets,
-            is_retransmission,
-        }
-    );
+    let message = fill! { s, SipMessage {
+        direction: variant!(s, Direction { Received, Sent }),
+        // A trace shows the socket's own address.
+        flow: Flow::new(s.any(), s.any(), s.any()), octets, is_retransmission,
+    } };
     // An `f32` of milliseconds has no room for more precision.
     let jitter = Duration::from_millis(125 * s.within(0..8));
-    let quality = fill!(
-        s,
-        Quality {
-            received,
-            sent,
-            lost,
-            jitter: jitter,
-            mos
-        }
-    );
+    let quality = fill! { s, Quality { received, sent, lost, jitter: jitter, mos } };
     let fact = variant!(s, MediaFact {
         Agreed {
             codec: codec_name(s), direction: s.pick(&["sendrecv", "sendonly", "recvonly", "inactive"]),
@@ -100,13 +68,7 @@ fn records() {
 #[test]
 fn traces() {
     RoundTrips::new("internal", "StoredTraceEntries StoredTraceEntry").run(|s| {
-        let trace = fill!(
-            s,
-            Captured {
-                entries: s.list(trace_entry),
-                left_out
-            }
-        );
+        let trace = fill! { s, Captured { entries: s.list(trace_entry), left_out } };
         let compressed = codec::trace::compress(trace.clone());
         let bytes = lz4_flex::block::decompress_size_prepended(&compressed).expect("valid");
         s.receive::<wire::StoredTraceEntries>(&bytes);
@@ -117,25 +79,11 @@ fn traces() {
 #[test]
 fn keys_of_statistics() {
     RoundTrips::without_messages().run(|s| {
-        let gap = fill!(
-            s,
-            Gap {
-                cause: variant!(
-                    s,
-                    GapCause {
-                        Restored,
-                        Damaged,
-                        Dropped,
-                        Unsaved
-                    }
-                ),
-                // Gaps begin at a full hour.
-                since: Timestamp {
-                    unix_nanos: s.within(0..1_000_000) * NANOS_PER_HOUR
-                },
-                until,
-            }
-        );
+        let gap = fill! { s, Gap {
+            cause: variant!(s, GapCause { Restored, Damaged, Dropped, Unsaved }),
+            // Gaps begin at a full hour.
+            since: Timestamp { unix_nanos: s.within(0..1_000_000) * NANOS_PER_HOUR }, until,
+        } };
         assert_eq!(Gap::from_key(&gap.to_peak().key), Some(gap));
 
         let usage: SpeechUsage = s.any();

@@ -44,11 +44,11 @@ without_conversion! {
     VacancyRequest VacancyReply OfferRequest EndMovedRequest EndMovedReply CheckAudioRequest
 
     Done LeaveBridgeRequest LeaveRequest CanAdoptRequest RoomNotice Packet SendPacketRequest Entered Elsewhere Full Heard
-    SetAttributesRequest SendKeyRequest ReplaceAgentsRequest PlaceRoomReply CreateRoomRequest ListRoomsRequest
+    SetAttributesRequest SendKeyRequest ReplaceAgentsRequest CreateRoomRequest ListRoomsRequest
     ConsultationQuery ConsultationCount RoomList ParticipantQuery ParticipantList
 
     ReplicaReports ReportReply HandOverRequest ListReportsRequest ReplicaReport
-    FindCallRequest RelayReply StoredPhones
+    FindCallRequest RelayReply
     StoreWebhooksRequest StoreWebhooksReply ReleaseWebhooksRequest ReleaseWebhooksReply
 
     CopyRecordsRequest CopyRecordsReply KnownCalls RecordKey RecordEntry RecordWriter StoredTrace StoredPeak

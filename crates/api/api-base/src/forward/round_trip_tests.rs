@@ -32,14 +32,7 @@ fn request() {
         // The forwarder adds these, and the receiver reads them as they are.
         .except("CallRequest.token CallRequest.relay_to")
         .run(|s| {
-            let mut request = fill!(
-                s,
-                Request {
-                    encoding: Ok(s.any()),
-                    body,
-                    context
-                }
-            );
+            let mut request = fill! { s, Request { encoding: Ok(s.any()), body, context } };
             let (service, method): (String, String) = s.any();
             // The node that has the client's connection enforces these two.
             let limits = KeyLimits {
@@ -71,16 +64,7 @@ fn response() {
         let (reply, error): (Reply, ApiError) = s.any();
         let read =
             read_answer(reply.encoding, s.send(&answer(Ok(reply.clone())))).expect("an answer");
-        assert_same_fields!(
-            read,
-            reply,
-            Reply {
-                encoding,
-                body,
-                revision,
-                warnings
-            }
-        );
+        assert_same_fields! { read, reply, Reply { encoding, body, revision, warnings } };
         let read = read_answer(reply.encoding, s.send(&answer(Err(error.clone()))));
         assert_eq!(read.err(), Some(error));
     });

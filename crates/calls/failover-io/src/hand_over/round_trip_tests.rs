@@ -10,17 +10,8 @@ use super::{OfferOutcome, codec};
 #[test]
 fn replies() {
     RoundTrips::new("internal", "OfferReply CheckAudioReply").run(|s| {
-        let outcome = variant!(
-            s,
-            OfferOutcome {
-                Moved,
-                Declined,
-                Busy,
-                Refused,
-                Unreachable,
-                Unknown
-            }
-        );
+        let outcome =
+            variant! { s, OfferOutcome { Moved, Declined, Busy, Refused, Unreachable, Unknown } };
         assert_eq!(codec::from_wire(s.send(&codec::to_wire(outcome))), outcome);
 
         let audio = variant!(s, MovedAudio { Awaited, Arrived { offers }, NotExpected, Missing });

@@ -33,152 +33,58 @@ samples! { s,
 }
 
 fn owner(s: &mut Sampler) -> CallOwner {
-    fill!(
-        s,
-        CallOwner {
-            key,
-            account,
-            limits,
-            narrowed,
-            inherited,
-            trunks
-        }
-    )
+    fill! { s, CallOwner { key, account, limits, narrowed, inherited, trunks } }
 }
 
 /// `outbound` tests all fields of a request.
 fn request(s: &mut Sampler) -> OutboundRequest {
-    let dial = fill!(
-        s,
-        Dial {
-            trunk_id,
-            trunk: OutboundTrunkSpec::default(),
-            route: None,
-            number,
-            own: Default::default(),
-            from_number,
-            display_name,
-            origin,
-            dtmf,
-            phones: None,
-        }
-    );
-    let participant = fill!(
-        s,
-        OutboundParticipant {
-            room,
-            identity,
-            name,
-            metadata,
-            attributes,
-            hide_phone_number,
-            dialtone,
-            krisp_enabled,
-            caller_codec,
-            may_replace,
-        }
-    );
-    fill!(
-        s,
-        OutboundRequest {
-            call,
-            rule,
-            dial: dial,
-            participant: participant,
-            region: None,
-            residency,
-            limits: Default::default(),
-            owner: owner(s),
-            wait_until_answered,
-            ends_with_asker,
-            may_be_repeat: false,
-            revision,
-            role,
-            is_emergency,
-            inheritance: Default::default(),
-            correlation_id,
-            other_parties,
-        }
-    )
+    let dial = fill! { s, Dial {
+        trunk_id, trunk: OutboundTrunkSpec::default(), route: None, number, own: Default::default(), from_number,
+        display_name, origin, dtmf, phones: None,
+    } };
+    let participant = fill! { s, OutboundParticipant {
+        room, identity, name, metadata, attributes, hide_phone_number, dialtone, krisp_enabled, caller_codec,
+        may_replace,
+    } };
+    fill! { s, OutboundRequest {
+        call, rule, dial: dial, participant: participant, region: None, residency, limits: Default::default(),
+        owner: owner(s), wait_until_answered, ends_with_asker, may_be_repeat: false, revision, role, is_emergency,
+        inheritance: Default::default(), correlation_id, other_parties,
+    } }
 }
 
 /// The record of a call that rings.
 fn record(s: &mut Sampler, request: Option<&OutboundRequest>) -> CallRecord {
     let place: Option<(RoomName, Box<str>)> = s.any();
     let (room, identity) = place.unzip();
-    fill!(
-        s,
-        CallRecord {
-            id,
-            sip_call_id,
-            parties,
-            notices,
-            former_sip_call_ids,
-            room: room,
-            identity: identity,
-            direction: request.map_or(Direction::Inbound, |_| Direction::Outbound),
-            verdict: Some(VerdictRecord {
-                code: s.pick(&["enter", "ask-pin", "place"]),
-                ..s.any()
-            }),
-            // See `details::to_wire`.
-            details: CallDetails {
-                attributes: Vec::new(),
-                clock_offset_ms: 0,
-                ..s.any()
-            },
-            // The call has not ended.
-            state: CallState::Ringing,
-            times: Times {
-                ended: None,
-                ..s.any()
-            },
-            final_status: None,
-            reason: None,
-            peer_reason: None,
-            // The gateway that continues the call has media of its own, and sets these when that is agreed.
-            codec: None,
-            media_encryption: None,
-            media: None,
-            hold: None,
-        }
-    )
+    fill! { s, CallRecord {
+        id, sip_call_id, parties, notices, former_sip_call_ids, room: room, identity: identity,
+        direction: request.map_or(Direction::Inbound, |_| Direction::Outbound),
+        verdict: Some(VerdictRecord { code: s.pick(&["enter", "ask-pin", "place"]), ..s.any() }),
+        // See `details::to_wire`.
+        details: CallDetails { attributes: Vec::new(), clock_offset_ms: 0, ..s.any() },
+        // The call has not ended.
+        state: CallState::Ringing, times: Times { ended: None, ..s.any() }, final_status: None, reason: None,
+        peer_reason: None,
+        // The gateway that continues the call has media of its own, and sets these when that is agreed.
+        codec: None, media_encryption: None, media: None, hold: None,
+    } }
 }
 
 fn session(s: &mut Sampler) -> SavedSession {
     let default = Policy::default();
-    let policy = fill!(
-        s,
-        Policy {
-            codecs: Codec::ALL.into_iter().filter(|_| s.any()).collect(),
-            encryption: variant!(
-                s,
-                Encryption {
-                    Disable,
-                    Allow,
-                    Require
-                }
-            ),
-            prefers_wideband,
-            // The agreed codec, which the description has, replaces it.
-            first_codec: None,
-            // No setting changes these.
-            suites: default.suites,
-            ptime_ms: default.ptime_ms,
-        }
-    );
-    fill!(
-        s,
-        SavedSession {
-            policy: policy,
-            seed: Seed(s.any()),
-            origin,
-            version,
-            description,
-            peer_description,
-            dtls_keys: s.maybe(dtls_keys),
-        }
-    )
+    let policy = fill! { s, Policy {
+        codecs: Codec::ALL.into_iter().filter(|_| s.any()).collect(),
+        encryption: variant!(s, Encryption { Disable, Allow, Require }), prefers_wideband,
+        // The agreed codec, which the description has, replaces it.
+        first_codec: None,
+        // No setting changes these.
+        suites: default.suites, ptime_ms: default.ptime_ms,
+    } };
+    fill! { s, SavedSession {
+        policy: policy, seed: Seed(s.any()), origin, version, description, peer_description,
+        dtls_keys: s.maybe(dtls_keys),
+    } }
 }
 
 fn dtls_keys(s: &mut Sampler) -> DtlsKeys {
@@ -208,68 +114,31 @@ fn answered_call(s: &mut Sampler) -> SavedCall {
     };
     let place = record.room.clone().zip(record.identity.clone());
     let entry = place.map(|(room, identity)| {
-        fill!(
-            s,
-            Entry {
-                room: room,
-                identity: identity,
-                name,
-                metadata,
-                attributes
-            }
-        )
+        fill! { s, Entry { room: room, identity: identity, name, metadata, attributes } }
     });
-    let info = fill!(
-        s,
-        CallInfo {
-            caller: record.parties.from.as_str().into(),
-            called: record.parties.to.as_str().into(),
-            is_private: record
-                .verdict
-                .as_ref()
-                .is_some_and(|verdict| verdict.is_private),
-            residency: record.details.residency.clone(),
-            from_headers: Vec::from_iter(s.any::<BTreeMap<_, _>>()),
-            remote_headers: RemoteHeaders::from_octets(s.any()),
-            sensitive_inputs: s.list(Box::<str>::sample),
-            caller_host,
-            hops_left,
-            route_answer,
-            dials,
-            // See `to_wire::call`.
-            account: None,
-            instance: None,
-            bridge: None,
-            emergency: None,
-        }
-    );
+    let info = fill! { s, CallInfo {
+        caller: record.parties.from.as_str().into(), called: record.parties.to.as_str().into(),
+        is_private: record.verdict.as_ref().is_some_and(|verdict| verdict.is_private),
+        residency: record.details.residency.clone(), from_headers: Vec::from_iter(s.any::<BTreeMap<_, _>>()),
+        remote_headers: RemoteHeaders::from_octets(s.any()), sensitive_inputs: s.list(Box::<str>::sample), caller_host,
+        hops_left, route_answer, dials,
+        // See `to_wire::call`.
+        account: None, instance: None, bridge: None, emergency: None,
+    } };
     let dialog = SavedDialog {
         call_id: record.sip_call_id.as_bytes().into(),
         transport: Transport::of(record.parties.transport.as_bytes()).expect("a transport"),
         peer: record.parties.source,
         ..s.any()
     };
-    fill!(
-        s,
-        SavedCall {
-            // These belong to the participant.
-            restrictions: entry.as_ref().map(|_| s.any()).unwrap_or_default(),
-            has_moved: entry.is_some() && s.any(),
-            record: record,
-            info: info,
-            dialog: dialog,
-            entry: entry,
-            request: request,
-            session: session(s),
-            // A copy is made only after the ACK.
-            trust: s.pick(&[Trust::Confirmed, Trust::Admitted]),
-            max_duration: Duration::from_nanos(s.within(0..1 << 62)),
-            parts: s.filled(),
-            room,
-            peer,
-            script,
-        }
-    )
+    fill! { s, SavedCall {
+        // These belong to the participant.
+        restrictions: entry.as_ref().map(|_| s.any()).unwrap_or_default(), has_moved: entry.is_some() && s.any(),
+        record: record, info: info, dialog: dialog, entry: entry, request: request, session: session(s),
+        // A call is saved whole only if its caller cannot be forged, with or without an ACK.
+        trust: s.pick(&[Trust::Confirmed, Trust::Admitted]), max_duration: Duration::from_nanos(s.within(0..1 << 62)),
+        parts: wire::SavedCall { ringing: None, ..s.filled() }, room, peer, script,
+    } }
 }
 
 #[test]
@@ -322,28 +191,16 @@ fn ringing_calls() {
     let invite = |s: &mut Sampler| {
         let peer = (Ipv4Addr::LOCALHOST, s.any::<u16>()).into();
         let flow = locals.flow_from(None, s.pick(&transports), peer, "");
-        fill!(
-            s,
-            PendingInvite {
-                head,
-                flow: flow.expect("a listener"),
-                early
-            }
-        )
+        fill! { s, PendingInvite { head, flow: flow.expect("a listener"), early } }
     };
     RoundTrips::new("internal", "SavedRinging SavedInvite")
         .seeds(300)
         .run(|s| {
             let (call, saved) = s.twice(|s| {
                 let request = s.maybe(request);
-                fill!(
-                    s,
-                    RingingCall {
-                        record: record(s, request.as_ref()),
-                        request: request,
-                        invites: s.list(invite)
-                    }
-                )
+                fill! { s, RingingCall {
+                    record: record(s, request.as_ref()), request: request, invites: s.list(invite),
+                } }
             });
             let name: Option<String> = s.any();
 
@@ -354,17 +211,20 @@ fn ringing_calls() {
                 .ringing
                 .expect("it rings");
             assert!(ringing.invites.iter().all(|invite| invite.tls_name == name));
-            let read =
-                from_wire::ringing(&call.record.id, bytes, None, None, &locals).expect("valid");
-            assert_same_fields!(
-                read,
-                call,
-                RingingCall {
-                    record,
-                    request,
-                    invites
-                }
-            );
+            let read = from_wire::ringing(&call.record.id, bytes.clone(), None, None, &locals)
+                .expect("valid");
+            assert_same_fields! { read, call, RingingCall { record, request, invites } };
+
+            // An answer without an ACK has both forms in one copy.
+            let (answered, saved) = s.twice(answered_call);
+            let bytes = to_wire::unconfirmed(saved, bytes).expect("valid");
+            s.receive::<wire::SavedCall>(&bytes);
+            let id = &answered.record.id;
+            let whole = from_wire::call(id, bytes.clone(), None).expect("valid");
+            assert_eq!(whole.record, answered.record);
+            let ringing = from_wire::ringing(id, bytes, None, None, &locals).expect("valid");
+            assert_eq!(ringing.record.times.answered, None);
+            assert_eq!(ringing.invites, call.invites);
         });
 }
 
@@ -379,15 +239,7 @@ fn outlines() {
             source: (Ipv4Addr::UNSPECIFIED, 0).into(),
             transport: "",
         };
-        let times = fill!(
-            s,
-            Times {
-                started,
-                answered,
-                ringing: None,
-                ended: None
-            }
-        );
+        let times = fill! { s, Times { started, answered, ringing: None, ended: None } };
         let record = CallRecord {
             sip_call_id: s.any(),
             final_status: times.answered.map(|_| 200),

@@ -11,47 +11,21 @@ use super::table::{Report, Sender};
 use super::wire;
 
 fn claim(s: &mut Sampler, stages: &[ClaimStage]) -> Claim {
-    fill!(
-        s,
-        Claim {
-            term,
-            contact,
-            stage: s.pick(stages)
-        }
-    )
+    fill! { s, Claim { term, contact, stage: s.pick(stages) } }
 }
 
 #[test]
 fn report() {
     use ClaimStage::{Failed, Registered, Released, Trying};
     RoundTrips::new("internal", "LineReport LineClaim").run(|s| {
-        let report = fill!(
-            s,
-            Report {
-                node,
-                sender: fill!(
-                    s,
-                    Sender {
-                        incarnation: Incarnation(s.any()),
-                        version,
-                        is_leaving
-                    }
-                ),
-                claims: s.list(|s| (s.any::<TrunkId>(), claim(s, &[Trying, Registered, Failed]))),
-                released: s.list(|s| (s.any::<TrunkId>(), s.any::<u64>(), claim(s, &[Released]))),
-            }
-        );
+        let report = fill! { s, Report {
+            node, sender: fill!(s, Sender { incarnation: Incarnation(s.any()), version, is_leaving }),
+            claims: s.list(|s| (s.any::<TrunkId>(), claim(s, &[Trying, Registered, Failed]))),
+            released: s.list(|s| (s.any::<TrunkId>(), s.any::<u64>(), claim(s, &[Released]))),
+        } };
         let read = wire::decode_report(report.node, s.send(&wire::encode_report(&report)));
         assert_same_fields!(read, report, Report { node, claims, released; sender });
-        assert_same_fields!(
-            read.sender,
-            report.sender,
-            Sender {
-                incarnation,
-                version,
-                is_leaving
-            }
-        );
+        assert_same_fields! { read.sender, report.sender, Sender { incarnation, version, is_leaving } };
     });
 }
 

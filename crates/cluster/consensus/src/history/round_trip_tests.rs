@@ -27,16 +27,6 @@ fn rows() {
         let version: Version = s.any();
         assert_eq!(stored(version), version);
         let row: RevisionRow = s.any();
-        assert_same_fields!(
-            stored(row),
-            row,
-            RevisionRow {
-                revision,
-                time,
-                kinds,
-                project,
-                envelope
-            }
-        );
+        assert_same_fields! { stored(row), row, RevisionRow { revision, time, kinds, project, envelope } };
     });
 }

@@ -11,14 +11,7 @@ use crate::round_trip_tests::{log_id, vote};
 #[test]
 fn watermark() {
     RoundTrips::new("raft", "Watermark").run(|s| {
-        let mark = fill!(
-            s,
-            Mark {
-                vote: s.maybe(vote),
-                last: s.maybe(log_id),
-                committed: s.maybe(log_id)
-            }
-        );
+        let mark = fill! { s, Mark { vote: s.maybe(vote), last: s.maybe(log_id), committed: s.maybe(log_id) } };
         let bytes = mark.encode();
         let after_checksum = &bytes[size_of::<u32>()..];
         s.send(&wire::Watermark::decode_length_delimited(after_checksum).expect("valid"));

@@ -9,7 +9,7 @@ use tandem_round_trip::{RoundTrips, assert_same_fields, fill, samples, variant};
 use tandem_wire::internal::{self as wire, room_notice::Notice};
 use tokio::sync::mpsc;
 
-use super::locator::{Answer, Goal, Purpose, Query, Receipt, Report};
+use super::locator::{Answer, Goal, Location, Purpose, Query, Receipt, Report};
 use super::relayed::Entry;
 use super::{from_wire, speech, to_wire};
 use crate::hosted_room::MovingRoom;
@@ -49,7 +49,7 @@ impl ParticipantSink for NoSink {
 fn search() {
     RoundTrips::new(
         "internal",
-        "FindRequest FindReply PlaceRoomRequest HeldRequest RoomOccupancy HeldReply Rival",
+        "FindRequest FindReply PlaceRoomRequest PlaceRoomReply HeldRequest RoomOccupancy HeldReply Rival",
     )
     .run(|s| {
         let (query, answer, goal): (Query, Answer, Goal) = s.any();
@@ -58,6 +58,15 @@ fn search() {
         assert_eq!(from_wire::answer(s.send(&to_wire::answer(answer))), answer);
         let read = from_wire::goal(s.send(&to_wire::goal(&goal)));
         assert_eq!(read.expect("valid"), goal);
+        let node = s.any();
+        for (location, expected) in [
+            (Location::Here, Location::Elsewhere(1)),
+            (Location::Elsewhere(node), Location::Elsewhere(node)),
+            (Location::Outside(node), Location::Outside(node)),
+        ] {
+            let reply = to_wire::location(1, location).expect("a host");
+            assert_eq!(from_wire::location(s.send(&reply)), expected);
+        }
 
         let (report, receipt): (Report, Receipt) = s.any();
         let read = from_wire::report(report.from, s.send(&to_wire::report(&report)));

@@ -22,15 +22,7 @@ fn description(s: &mut Sampler) -> Description {
 }
 
 fn track(s: &mut Sampler) -> TrackHeader {
-    fill!(
-        s,
-        TrackHeader {
-            id,
-            publisher,
-            kind: variant!(s, MediaKind { Audio, Video }),
-            is_encrypted
-        }
-    )
+    fill! { s, TrackHeader { id, publisher, kind: variant!(s, MediaKind { Audio, Video }), is_encrypted } }
 }
 
 fn channel(s: &mut Sampler) -> Channel {
@@ -51,23 +43,10 @@ fn command(s: &mut Sampler) -> PeerCommand {
 
 fn event(s: &mut Sampler) -> RelayedEvent {
     let offered = |s: &mut Sampler| {
-        fill!(
-            s,
-            OfferedTrack {
-                client_id,
-                is_video
-            }
-        )
+        fill! { s, OfferedTrack { client_id, is_video } }
     };
     let quality = |s: &mut Sampler| {
-        variant!(
-            s,
-            Quality {
-                Poor,
-                Good,
-                Excellent
-            }
-        )
+        variant! { s, Quality { Poor, Good, Excellent } }
     };
     let event = variant!(s, PeerEvent {
         Answered(fill!(s, Answer { id, sdp, track_by_mid, published: s.list(offered) })),
@@ -99,19 +78,10 @@ fn commands_and_events() {
 fn read_open(s: &mut Sampler) {
     let (client, peer): (IpAddr, SocketAddr) = s.any();
     let (up, down): ([u8; 16], [u8; 16]) = s.any();
-    let sent = fill!(
-        s,
-        wire::peer_command::Open {
-            client: client.to_string(),
-            relay_address: peer.to_string(),
-            key_up: up.to_vec().into(),
-            key_down: down.to_vec().into(),
-            is_offering,
-            session,
-            turn_lease,
-            room_key,
-        }
-    );
+    let sent = fill! { s, wire::peer_command::Open {
+        client: client.to_string(), relay_address: peer.to_string(), key_up: up.to_vec().into(),
+        key_down: down.to_vec().into(), is_offering, session, turn_lease, room_key,
+    } };
     let command = Some(Command::Open(sent.clone()));
 
     let read = from_wire::open(s.send(&wire::PeerCommand { command })).expect("valid");
