@@ -160,4 +160,4 @@ impl fmt::Debug for SavedCall {
 }
 
 #[cfg(test)]
-mod round_trip_tests;
+pub(crate) mod round_trip_tests;

@@ -105,7 +105,7 @@ fn dtls_keys(s: &mut Sampler) -> DtlsKeys {
     DtlsKeys { fingerprints, srtp }
 }
 
-fn answered_call(s: &mut Sampler) -> SavedCall {
+pub(crate) fn answered_call(s: &mut Sampler) -> SavedCall {
     let request = s.maybe(request);
     let record = CallRecord {
         state: CallState::Active,
@@ -142,7 +142,7 @@ fn answered_call(s: &mut Sampler) -> SavedCall {
 }
 
 #[test]
-fn answered_calls() {
+pub(crate) fn answered_calls() {
     RoundTrips::new(
         "internal",
         "SavedCall SavedRecord SavedDialog SavedMedia SavedDtlsKeys SavedParticipant SavedServer SavedPhone SavedScript",

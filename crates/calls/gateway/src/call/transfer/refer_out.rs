@@ -409,3 +409,6 @@ mod tests {
         assert_eq!(&*phrase(b"SIP/2.0 200"), "");
     }
 }
+
+#[cfg(test)]
+mod round_trip_tests;
