@@ -5,7 +5,7 @@
 use tandem_model::CallId;
 
 /// A lost copy makes the primary send the calls of its bucket again, which is this part of all calls.
-const BUCKETS: usize = 32;
+const BUCKETS: usize = 16;
 
 /// The XOR of the hashes of call ids, in buckets. Other releases compute it too, so the hash must never change.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]

@@ -3096,6 +3096,18 @@ pub struct Call {
     /// kept even if the trace is not.
     #[prost(message, repeated, tag = "130")]
     pub application_failures: ::prost::alloc::vec::Vec<ApplicationStep>,
+    /// Whether the call would survive the loss of its gateway. Only GetCall and TraceCall have it, for a live call that was answered.
+    #[prost(message, optional, tag = "170")]
+    pub protection: ::core::option::Option<CallProtection>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallProtection {
+    /// The gateways that hold a copy from which they can continue the call, in the order in which they would. Empty if none does.
+    #[prost(uint64, repeated, tag = "1")]
+    pub standby_node_ids: ::prost::alloc::vec::Vec<u64>,
+    /// Whether one of them is in another region than the call's gateway.
+    #[prost(bool, tag = "2")]
+    pub has_other_region: bool,
 }
 /// The timing of the talk between a call's peer and an agent.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -1291,6 +1291,9 @@ impl serde::Serialize for Call {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Call", len)?;
         if true {
             struct_ser.serialize_field("call_id", &self.call_id)?;
@@ -1475,6 +1478,7 @@ impl serde::Serialize for Call {
         if true {
             struct_ser.serialize_field("application_failures", &self.application_failures)?;
         }
+        struct_ser.serialize_field("protection", &self.protection)?;
         struct_ser.end()
     }
 }
@@ -1588,6 +1592,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             "project",
             "application_failures",
             "applicationFailures",
+            "protection",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -1657,6 +1662,7 @@ impl<'de> serde::Deserialize<'de> for Call {
             Parties,
             Project,
             ApplicationFailures,
+            Protection,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -1744,6 +1750,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                             "parties" => Ok(GeneratedField::Parties),
                             "project" => Ok(GeneratedField::Project),
                             "applicationFailures" | "application_failures" => Ok(GeneratedField::ApplicationFailures),
+                            "protection" => Ok(GeneratedField::Protection),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -1828,6 +1835,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                 let mut parties__ = None;
                 let mut project__ = None;
                 let mut application_failures__ = None;
+                let mut protection__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::CallId => {
@@ -2236,6 +2244,12 @@ impl<'de> serde::Deserialize<'de> for Call {
                             }
                             application_failures__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Protection => {
+                            if protection__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("protection"));
+                            }
+                            protection__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -2307,6 +2321,7 @@ impl<'de> serde::Deserialize<'de> for Call {
                     parties: parties__.unwrap_or_default(),
                     project: project__.unwrap_or_default(),
                     application_failures: application_failures__.unwrap_or_default(),
+                    protection: protection__,
                 })
             }
         }
@@ -3065,6 +3080,123 @@ impl<'de> serde::Deserialize<'de> for CallParty {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.CallParty", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for CallProtection {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallProtection", len)?;
+        if true {
+            struct_ser.serialize_field("standby_node_ids", &self.standby_node_ids.iter().map(ToString::to_string).collect::<Vec<_>>())?;
+        }
+        if true {
+            struct_ser.serialize_field("has_other_region", &self.has_other_region)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for CallProtection {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "standby_node_ids",
+            "standbyNodeIds",
+            "has_other_region",
+            "hasOtherRegion",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            StandbyNodeIds,
+            HasOtherRegion,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "standbyNodeIds" | "standby_node_ids" => Ok(GeneratedField::StandbyNodeIds),
+                            "hasOtherRegion" | "has_other_region" => Ok(GeneratedField::HasOtherRegion),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = CallProtection;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.CallProtection")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<CallProtection, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut standby_node_ids__ = None;
+                let mut has_other_region__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::StandbyNodeIds => {
+                            if standby_node_ids__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("standbyNodeIds"));
+                            }
+                            standby_node_ids__ = 
+                                Some(map_.next_value::<Vec<::pbjson::private::NumberDeserialize<_>>>()?
+                                    .into_iter().map(|x| x.0).collect())
+                            ;
+                        }
+                        GeneratedField::HasOtherRegion => {
+                            if has_other_region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("hasOtherRegion"));
+                            }
+                            has_other_region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(CallProtection {
+                    standby_node_ids: standby_node_ids__.unwrap_or_default(),
+                    has_other_region: has_other_region__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.CallProtection", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for CallRouting {

@@ -4140,8 +4140,13 @@ pub struct StoreCopiesRequest {
     #[prost(uint32, tag = "3")]
     pub refresh_ms: u32,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CopiesReply {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CopiesReply {
+    /// Only for Store: a digest of the ids of the sender's calls that this node has copies of. Each of its 16 buckets is the
+    /// XOR of the hashes of its ids. Empty from release 0.4.0.
+    #[prost(fixed32, repeated, tag = "1")]
+    pub digest: ::prost::alloc::vec::Vec<u32>,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CopyBatch {
     /// Whether the batch replaces all earlier ones.
@@ -4231,6 +4236,9 @@ pub struct CallCopy {
     /// The floating address that the call has left, until its peer is heard at the new one. Otherwise empty.
     #[prost(string, tag = "12")]
     pub left_ip: ::prost::alloc::string::String,
+    /// The call can only be ended from this copy. Release 0.4.0 leaves it out.
+    #[prost(bool, tag = "13")]
+    pub is_ringing: bool,
 }
 /// Enough to report the end of a call outside its residency. It must never have personal data.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4279,6 +4287,9 @@ pub struct SurveyAsker {
     /// The calls whose peers have not answered it, or of which it has only outlines.
     #[prost(string, repeated, tag = "5")]
     pub unable: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The standby, which is not the sender if a witness passes its question on. Release 0.4.0 leaves it out.
+    #[prost(uint64, optional, tag = "6")]
+    pub node: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SurveyReply {
@@ -4297,6 +4308,10 @@ pub struct SurveyReply {
     /// The superseded calls that were reported as lost, and that no peer has followed.
     #[prost(string, repeated, tag = "6")]
     pub lost: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Always true. Release 0.4.0 leaves it out: as a witness it does not name the standby, and as an owner it takes the witness
+    /// for the standby. It then calls the copies of live calls superseded.
+    #[prost(bool, tag = "7")]
+    pub reads_asker_node: bool,
 }
 /// Each map has the epoch of a take-over by the id of its call.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4382,7 +4397,8 @@ pub struct SavedCall {
     /// The regions that the call never leaves. Empty for all.
     #[prost(string, repeated, tag = "50")]
     pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Present in place of the dialog and the media while the call is not answered.
+    /// Present while the call is not answered, or its answer has no ACK. The dialog and the media are then absent, unless the
+    /// call was answered and its caller cannot be forged.
     #[prost(message, optional, tag = "60")]
     pub ringing: ::core::option::Option<SavedRinging>,
     /// Absent for a call without streams and TwiML.
@@ -4394,6 +4410,9 @@ pub struct SavedCall {
     /// How many numbers the call has dialled, by TwiML and by REFER.
     #[prost(uint32, tag = "82")]
     pub dials: u32,
+    /// Max-Forwards for the calls that continue this inbound one. Absent if its INVITE had none.
+    #[prost(uint32, optional, tag = "83")]
+    pub hops_left: ::core::option::Option<u32>,
     /// The ids of its sensitive inputs.
     #[prost(string, repeated, tag = "160")]
     pub sensitive_inputs: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
@@ -4409,6 +4428,42 @@ pub struct SavedCall {
     /// milliseconds from the start of the call.
     #[prost(uint64, optional, tag = "180")]
     pub ringing_since_ms: ::core::option::Option<u64>,
+    /// Present while a REFER of ours has no outcome, and until its transferred peer is hung up.
+    #[prost(message, optional, tag = "200")]
+    pub transfer: ::core::option::Option<SavedTransfer>,
+    /// Absent if the peer has sent no REFER.
+    #[prost(message, optional, tag = "201")]
+    pub referral: ::core::option::Option<SavedReferral>,
+}
+/// A REFER that the peer has been sent.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedTransfer {
+    #[prost(string, tag = "1")]
+    pub refer_to: ::prost::alloc::string::String,
+    /// When the transfer is given up, or a transferred peer is hung up: in milliseconds from the start of the call.
+    #[prost(uint64, tag = "2")]
+    pub deadline_ms: u64,
+    /// The final status of the REFER.
+    #[prost(uint32, optional, tag = "3")]
+    pub refer_status: ::core::option::Option<u32>,
+    /// The status in the last NOTIFY.
+    #[prost(uint32, optional, tag = "4")]
+    pub notify_status: ::core::option::Option<u32>,
+}
+/// The subscription of the last REFER that the peer has sent.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SavedReferral {
+    /// The id in its NOTIFYs.
+    #[prost(uint32, optional, tag = "1")]
+    pub id: ::core::option::Option<u32>,
+    #[prost(bool, tag = "2")]
+    pub notifies: bool,
+    /// The last status of the target.
+    #[prost(uint32, tag = "3")]
+    pub status: u32,
+    /// The NOTIFY with the final status has no response yet.
+    #[prost(bool, tag = "4")]
+    pub awaits_last: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SavedServer {
@@ -4539,6 +4594,9 @@ pub struct SavedMedia {
     /// Absent unless the media is WebRTC, and its handshake is complete.
     #[prost(message, optional, tag = "61")]
     pub dtls_keys: ::core::option::Option<SavedDtlsKeys>,
+    /// Whether G.711 is taken from an offer that lists it before G.722.
+    #[prost(bool, tag = "62")]
+    pub keeps_codec_order: bool,
 }
 /// The result of a DTLS handshake, for a peer that begins no new one when its call moves.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4569,6 +4627,9 @@ pub struct SavedRinging {
     /// The INVITE of an inbound call, or one for each phone that an outbound call rings.
     #[prost(message, repeated, tag = "4")]
     pub invites: ::prost::alloc::vec::Vec<SavedInvite>,
+    /// The time of a 200 that has no ACK. The record lacks it, because the call is billed only if it is continued.
+    #[prost(uint64, optional, tag = "5")]
+    pub answered_unix_nanos: ::core::option::Option<u64>,
 }
 /// An INVITE without a final response.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -7383,7 +7444,7 @@ pub struct AgentSettings {
 pub struct RoomNotice {
     #[prost(
         oneof = "room_notice::Notice",
-        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 140, 8, 9, 10, 11, 12, 13, 45, 105, 160"
+        tags = "1, 2, 40, 3, 4, 5, 6, 7, 36, 140, 8, 9, 10, 11, 12, 13, 45, 105, 160, 200"
     )]
     pub notice: ::core::option::Option<room_notice::Notice>,
 }
@@ -7443,6 +7504,9 @@ pub mod room_notice {
         OtherParty(i32),
         #[prost(message, tag = "160")]
         Speech(super::Speech),
+        /// The call is alone, and no agent is coming, for this reason code. Repeated while that lasts.
+        #[prost(string, tag = "200")]
+        Abandoned(::prost::alloc::string::String),
     }
 }
 /// A participant has begun or ceased to speak in a room with an agent.
@@ -7763,6 +7827,11 @@ pub struct ParticipantInfo {
     pub tracks: ::prost::alloc::vec::Vec<TrackInfo>,
     #[prost(message, optional, tag = "11")]
     pub permissions: ::core::option::Option<PermissionInfo>,
+    /// LiveKit's ClientInfo.client_protocol and ClientInfo.Capability.
+    #[prost(int32, tag = "12")]
+    pub client_protocol: i32,
+    #[prost(int32, repeated, tag = "13")]
+    pub capabilities: ::prost::alloc::vec::Vec<i32>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PermissionInfo {
@@ -7801,6 +7870,11 @@ pub struct TrackInfo {
     pub width: u32,
     #[prost(uint32, tag = "7")]
     pub height: u32,
+    /// LiveKit's Encryption.Type and AudioTrackFeature.
+    #[prost(int32, tag = "8")]
+    pub encryption: i32,
+    #[prost(int32, repeated, tag = "9")]
+    pub audio_features: ::prost::alloc::vec::Vec<i32>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]

@@ -25,7 +25,6 @@ use super::failover::{fence, save};
 use super::inbound::continuation;
 use super::media::trace;
 use super::outbound::{early_media, responses};
-use super::part::Part;
 use super::room::{conference, redispatch};
 use super::wait::fallback_call;
 use super::{CallContext, LiveCall, Side, failover, recording, ringing, script, wait};

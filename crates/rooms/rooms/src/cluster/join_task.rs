@@ -825,6 +825,7 @@ impl JoinTask {
             ))),
             Some(
                 Notice::Heard(_)
+                | Notice::Abandoned(_)
                 | Notice::Unattended(_)
                 | Notice::BridgeEnded(_)
                 | Notice::OtherPartyCause(_)
