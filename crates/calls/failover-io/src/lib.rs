@@ -25,6 +25,8 @@ mod path_watch;
 mod protection;
 mod purge;
 mod replication;
+#[cfg(test)]
+mod round_trip_tests;
 mod service;
 mod standing;
 mod tasks;

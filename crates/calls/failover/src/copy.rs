@@ -65,7 +65,7 @@ pub enum PortState {
 }
 
 /// The last saved state of a call, with its history of primaries.
-#[derive(Clone, Default)]
+#[derive(Clone, PartialEq, Eq, Default)]
 pub struct CallCopy {
     /// 0 until the first take-over.
     pub epoch: u32,
@@ -120,7 +120,7 @@ impl CallCopy {
 }
 
 /// Changes of a primary's calls, for its disk or a standby.
-#[derive(Clone, Default)]
+#[derive(Clone, PartialEq, Eq, Default)]
 pub struct Batch {
     /// The process that has the calls.
     pub primary: Process,

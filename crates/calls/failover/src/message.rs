@@ -48,7 +48,7 @@ pub enum Topic {
 }
 
 /// A request from one node to another.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub enum Request {
     /// Stores changes of a primary's calls.
     Store {
@@ -87,7 +87,7 @@ pub enum Rejection {
 }
 
 /// A question about a process and its calls.
-#[derive(Clone, Default)]
+#[derive(Clone, PartialEq, Eq, Default)]
 pub struct Survey {
     /// The process.
     pub primary: Process,
@@ -100,7 +100,7 @@ pub struct Survey {
 }
 
 /// A node that considers a take-over, and the quality of its copies.
-#[derive(Clone, Default)]
+#[derive(Clone, PartialEq, Eq, Default)]
 pub struct Asker {
     /// The node.
     pub node: NodeId,

@@ -13,7 +13,7 @@ const MAX_REMEMBERED: usize = 131_072;
 const MAX_ON_DISK: usize = 16_384;
 
 /// The outcome of a take-over.
-#[derive(Clone, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Notice {
     /// The call.
     pub id: CallId,

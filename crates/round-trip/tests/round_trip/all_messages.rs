@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use prost_reflect::MessageDescriptor;
 use tandem_round_trip::{DESCRIPTORS, RoundTrips};
 use tandem_wire::internal;
 
@@ -41,7 +40,7 @@ without_conversion! {
     SignalFrame WorkerJoin SignalJoin MediaNode CallBatch NumberedCall AnswerBatch NumberedAnswer
     VerifyProofRequest VerifyProofResponse SignRequest SignResponse
 
-    VacancyRequest VacancyReply OfferRequest EndMovedRequest EndMovedReply CheckAudioRequest
+    VacancyRequest VacancyReply FlushRequest EndMovedRequest EndMovedReply CheckAudioRequest
 
     Done LeaveBridgeRequest LeaveRequest CanAdoptRequest RoomNotice Packet SendPacketRequest Entered Elsewhere Full Heard
     SetAttributesRequest SendKeyRequest ReplaceAgentsRequest CreateRoomRequest ListRoomsRequest
@@ -60,7 +59,7 @@ without_conversion! {
 
 #[test]
 fn every_message_has_a_round_trip() {
-    let mut covered = of_failover_simulation();
+    let mut covered = BTreeSet::new();
     covered.extend(full_names("internal", WITHOUT_CONVERSION));
     covered.extend(full_names("events", DELTAS));
     add_tested(
@@ -87,26 +86,6 @@ fn every_message_has_a_round_trip() {
 fn full_names(package: &str, names: &str) -> Vec<String> {
     let full_name = |name| format!("tandem.{package}.v1.{name}");
     names.split_whitespace().map(full_name).collect()
-}
-
-/// The messages that `crates/calls/failover-io/tests/sim` sends and saves as bytes: those of the service `Standby`, and batches.
-fn of_failover_simulation() -> BTreeSet<String> {
-    let service = DESCRIPTORS.get_service_by_name("tandem.internal.v1.Standby");
-    let batch = DESCRIPTORS.get_message_by_name("tandem.internal.v1.CopyBatch");
-    let mut open: Vec<MessageDescriptor> = service
-        .expect("a service")
-        .methods()
-        .flat_map(|method| [method.input(), method.output()])
-        .chain(batch)
-        .collect();
-    let mut names = BTreeSet::new();
-    while let Some(message) = open.pop() {
-        if names.insert(message.full_name().to_owned()) {
-            let inner = message.fields();
-            open.extend(inner.filter_map(|field| field.kind().as_message().cloned()));
-        }
-    }
-    names
 }
 
 /// Adds the messages that the tests below `folder` name. Each of those checks by itself that it sets all their fields.
