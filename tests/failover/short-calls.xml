@@ -1,5 +1,5 @@
 <?xml version="1.0"?>
-<!-- Calls for up to half a second, and logs the time of each answer and of each 503. -->
+<!-- Calls for 100 ms on average, so that many calls end before their first record is stored, and logs each answer and 503. -->
 <scenario name="short calls">
   <send retrans="500"><![CDATA[
     INVITE sip:[service]@[remote_ip]:[remote_port] SIP/2.0
@@ -34,7 +34,7 @@
     Max-Forwards: 70
     Content-Length: 0
   ]]></send>
-  <pause distribution="uniform" min="0" max="500"/>
+  <pause distribution="exponential" mean="100"/>
   <send retrans="500"><![CDATA[
     BYE sip:[remote_ip]:[remote_port] SIP/2.0
     Via: SIP/2.0/[transport] [local_ip]:[local_port];branch=[branch]
