@@ -5,8 +5,8 @@
 macro_rules! fill {
     (@value $s:ident) => { $s.any() };
     (@value $s:ident $value:expr) => { $value };
-    ($s:ident, $name:path { $($field:ident $(: $value:expr)?),* $(,)? }) => {
-        $name { $($field: $crate::fill!(@value $s $($value)?)),* }
+    ($s:ident, $($name:ident)::+ { $($field:ident $(: $value:expr)?),* $(,)? }) => {
+        $($name)::+ { $($field: $crate::fill!(@value $s $($value)?)),* }
     };
 }
 

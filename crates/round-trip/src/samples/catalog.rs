@@ -10,7 +10,7 @@ use tandem_settings as settings;
 use tandem_wire::livekit::{self, sip_dispatch_rule::Rule};
 
 use super::status;
-use crate::{Sample, Sampler, full, samples};
+use crate::{Sampler, full, samples};
 
 samples! { s,
     struct Envelope { event_id, actor, recorded_at, comment, expected_revision, events }
