@@ -212,7 +212,9 @@ fn give_up(
     cx: &mut CallContext<'_>,
 ) {
     tracing::debug!(call = %call.id, has_dialog, "a take-over has failed");
-    if end_unconfirmed(call, cx) {
+    // A caller that may have the answer gets the same further attempts as any other peer.
+    let gets_next_attempt = has_dialog && cx.services.replication.must_give_back(&call.id);
+    if !gets_next_attempt && end_unconfirmed(call, cx) {
         return;
     }
     instruments::failover_call("failed");
