@@ -95,6 +95,11 @@ impl Clock {
         self.silent_since = self.silent_since.map(|_| now);
     }
 
+    /// Leaves a pause of this process out of the silence. A host that is frozen or migrated may get no packets meanwhile.
+    pub(super) fn skip_pause(&mut self, pause: Duration, now: Instant) {
+        self.silent_since = self.silent_since.map(|since| now.min(since + pause));
+    }
+
     /// Whether the peer has sent something after a reported silence. Returns `true` once.
     pub(super) fn take_return(&mut self) -> bool {
         std::mem::take(&mut self.is_back)
@@ -168,6 +173,14 @@ mod tests {
             .filter_map(|frame| Some((frame, clock.poll_flow()?)))
             .collect();
         assert_eq!(changes, [(1, true), (25, false)]);
+    }
+
+    #[test]
+    fn pause_of_the_process_is_no_silence() {
+        let (mut clock, _, now) = started();
+        clock.skip_pause(SECOND * 20, now + SECOND * 25);
+        let reported = silences(&mut clock, Direction::SendRecv, (now, 65));
+        assert_eq!(reported, [(50, 30)]);
     }
 
     #[test]

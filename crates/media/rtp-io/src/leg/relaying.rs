@@ -54,10 +54,11 @@ impl Leg {
     }
 
     /// Continues after this process was paused, and drops received audio until `end_backlog`. The pause does not count
-    /// as silence of the other node.
+    /// as silence of the peer or of the other node.
     pub(crate) fn skip_pause(&mut self, pause: Duration, now: Instant) {
         self.receiving.set_backlog(true);
         self.sending.rtp.skip_time(pause);
+        self.clock.skip_pause(pause, now);
         if let Some(link) = self.link_mut() {
             link.mark_received(now);
         }
