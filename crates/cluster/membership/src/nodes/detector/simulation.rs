@@ -92,9 +92,8 @@ pub(super) struct Simulation {
     /// Each node that has ever held another one to be away, with that other one.
     pub(super) alarms: BTreeSet<(NodeId, NodeId)>,
     pub(super) lost_packets: usize,
-    /// Answers with a lower version than their node has sent before, as after a restart.
-    pub(super) lowered_versions: usize,
-    highest_versions: BTreeMap<NodeId, u64>,
+    /// How often a node has got a report of its earlier process, with a higher version than its own.
+    pub(super) outranked_restarts: usize,
     events: BTreeMap<(Duration, u64), Event>,
     random: StdRng,
     serial: u64,
@@ -111,8 +110,7 @@ impl Simulation {
             cut: None,
             alarms: BTreeSet::new(),
             lost_packets: 0,
-            lowered_versions: 0,
-            highest_versions: BTreeMap::new(),
+            outranked_restarts: 0,
             events: BTreeMap::new(),
             random: StdRng::seed_from_u64(seed),
             serial: 0,
@@ -319,9 +317,6 @@ impl Simulation {
         let (received, bytes) = over_wire(&to_wire::answer(&answer, exchange.request.hold));
         host.sent_bytes += bytes;
         let answer = from_wire::answer(&received).expect("a valid answer");
-        let highest = self.highest_versions.entry(server).or_default();
-        self.lowered_versions += usize::from(answer.own.version < *highest);
-        *highest = answer.own.version.max(*highest);
         let way_back = self.one_way(server, exchange.client);
         exchange.transit += way_back;
         let outcome = Outcome::Answered(Box::new(answer));
@@ -344,11 +339,16 @@ impl Simulation {
     fn end(&mut self, exchange: Exchange, outcome: Outcome) {
         let instant = self.epoch + self.now;
         let client = exchange.client;
-        let host = self.host(client);
+        let host = self.hosts.get_mut(&client).expect("a member");
         if host.power != Power::Running || host.open.get(&exchange.server) != Some(&exchange.id) {
             return;
         }
-        if matches!(outcome, Outcome::Answered(_)) {
+        if let Outcome::Answered(answer) = &outcome {
+            let own = host.detector.gossip.of(client);
+            let is_outranked = answer.gossip.iter().any(|(node, report)| {
+                *node == client && own.is_some_and(|own| own.version < report.version)
+            });
+            self.outranked_restarts += usize::from(is_outranked);
             let link = Link {
                 round_trip: exchange.transit,
                 clock_skew_us: 0,

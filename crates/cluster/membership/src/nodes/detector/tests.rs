@@ -214,7 +214,11 @@ fn late_close_watch_does_not_delay_the_verdict() {
 #[test]
 fn restarted_node_is_known_although_its_versions_begin_again() {
     let mut cluster = settled(30, 1);
-    cluster.run(60 * SECOND);
+    // Each change of the state raises the version.
+    for is_draining in [true, false].repeat(5) {
+        cluster.host(5).heartbeat.is_draining = is_draining;
+        cluster.run(6 * SECOND);
+    }
     let first = cluster.host(5).heartbeat.incarnation;
     cluster.stop(5, Power::Killed);
     cluster.start(5);
@@ -223,8 +227,8 @@ fn restarted_node_is_known_although_its_versions_begin_again() {
         let verdict = detector.liveness(5);
         node == 5 || verdict.is_some_and(|it| it.has_ended(first) && !it.has_ended(second))
     });
-    assert!(cluster.lowered_versions > 0, "no version began again");
     cluster.run(3 * SECOND);
+    assert!(cluster.outranked_restarts > 0, "no version began again");
     cluster.host(5).heartbeat.is_draining = true;
     let known = cluster.until_all(|node, detector| {
         node == 5 || detector.heartbeat(5).is_some_and(|it| it.is_draining)

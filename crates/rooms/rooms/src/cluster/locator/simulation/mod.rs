@@ -196,7 +196,7 @@ fn rooms_are_found_around_a_broken_link() {
         world.call(31, room, Residency::ANYWHERE, Purpose::Open);
     }
     world.run_for(secs(1));
-    assert!(world.races.unanswered_searches > 0, "{:?}", world.races);
+    assert!(world.races.searches_behind_a_cut > 0, "{:?}", world.races);
     world.assert_settled();
     assert_eq!(world.openings, names.len());
 }

@@ -41,6 +41,8 @@ pub(super) struct Races {
     pub(super) rival_claims: usize,
     /// A node was asked for a room that no node had, because it was on its way.
     pub(super) searches_during_a_move: usize,
+    /// A search has begun at a node that is cut off from the first owner of the name, and does not know that yet.
+    pub(super) searches_behind_a_cut: usize,
     /// A node has not answered a search in time.
     pub(super) unanswered_searches: usize,
 }
@@ -440,6 +442,11 @@ impl World {
 impl World {
     fn locate(&mut self, id: u64, goal: Goal, then: Then) {
         let now = self.now;
+        let view = self.nodes[&id].locator.view();
+        let is_cut_off = view.first(&goal.room).is_some_and(|first| {
+            first.is_reachable() && self.network.round_trip(id, first.id).is_none()
+        });
+        self.races.searches_behind_a_cut += usize::from(is_cut_off);
         let search = self.node(id).locator.begin_search(goal, now);
         self.step(id, search, then);
     }
