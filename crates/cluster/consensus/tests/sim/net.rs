@@ -224,8 +224,10 @@ impl Net {
 }
 
 /// A message as its receiver decodes it.
-fn over_wire<M: Message + Default>(message: M) -> M {
-    M::decode(&*message.encode_to_vec()).expect("the receiver can decode it")
+fn over_wire<M: Message + Default>(mut message: M) -> M {
+    let bytes = std::mem::take(&mut message).encode_to_vec();
+    message.merge(&*bytes).expect("the receiver can decode it");
+    message
 }
 
 fn away() -> PeerError {
