@@ -32,6 +32,7 @@ pub struct RingHandle(oneshot::Sender<RingOrder>);
 
 enum RingOrder {
     Detach,
+    Abandon,
     Stop(EndCause),
 }
 
@@ -43,6 +44,12 @@ impl RingHandle {
             let cause = match order.await {
                 // The handle was detached, so nothing can stop the ringing through it any more.
                 Ok(RingOrder::Detach) => std::future::pending().await,
+                Ok(RingOrder::Abandon) => {
+                    return Stop {
+                        reason: ReasonCode::AskerGone,
+                        cause: EndCause::default(),
+                    };
+                }
                 Ok(RingOrder::Stop(cause)) => cause,
                 Err(_) => EndCause::default(),
             };
@@ -55,6 +62,12 @@ impl RingHandle {
     pub fn detach(self) {
         // The ringing may be over.
         let _ = self.0.send(RingOrder::Detach);
+    }
+
+    /// Stops the ringing as the failure of this node would. A callee that has answered in its caller's room stays there.
+    pub fn abandon(self) {
+        // The ringing may be over.
+        let _ = self.0.send(RingOrder::Abandon);
     }
 
     /// Stops the ringing, and tells the callees the cause with which their caller has ended.

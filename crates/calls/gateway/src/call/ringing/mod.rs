@@ -54,6 +54,8 @@ pub(crate) struct Ringing {
     handles: SparseSecondaryMap<Slot, RingHandle>,
     /// Branches that have won, with the requester that waits until they are in their room.
     connecting: SparseSecondaryMap<Slot, oneshot::Sender<PlacedCall>>,
+    /// Callers that another gateway has taken over, until their ring reports. Its winner may be talking to them there.
+    taken_over: SparseSecondaryMap<Slot, ()>,
     /// Transfers whose ring is over, until their call is driven. It may have moved to another gateway meanwhile.
     transfers: SparseSecondaryMap<Slot, (Box<AccountTransfer>, TransferResult)>,
 }
@@ -68,6 +70,7 @@ impl Ringing {
             tasks: ringer.local_tasks(move || RingCommand::Continue.post(&sender)),
             handles: SparseSecondaryMap::default(),
             connecting: SparseSecondaryMap::default(),
+            taken_over: SparseSecondaryMap::default(),
             transfers: SparseSecondaryMap::default(),
         }
     }
@@ -313,6 +316,9 @@ fn handle_outcome(
     result: Result<Branch, PlaceError>,
     cx: &mut CallContext<'_>,
 ) {
+    if cx.ringing.taken_over.remove(slot).is_some() {
+        return;
+    }
     let is_dial = matches!(cx.ringing.rings.purpose(slot), Some(Purpose::Dial));
     let response = is_dial
         .then(|| script::dial::response_of(&result))
@@ -341,8 +347,10 @@ fn handle_outcome(
             ) {
                 call.parts.cause.inherit(cause.into(), cx.now);
             }
-            // The target of a transfer is in another room.
-            if let Some(callee) = callee.filter(|_| !matches!(verdict, Verdict::Transfer(..))) {
+            // The target of a transfer is in another room. So may be the callee of a caller that has been moved.
+            let is_elsewhere =
+                matches!(verdict, Verdict::Transfer(..)) || call.failover.has_moved();
+            if let Some(callee) = callee.filter(|_| !is_elsewhere) {
                 bridge::expect_callee(&callee, &mut call.participant, cx.services);
             }
             follow(verdict, call, cx);
@@ -377,6 +385,11 @@ fn settle_branch(
     cx: &mut CallContext<'_>,
 ) {
     match settlement {
+        // The caller may go on at another gateway. If it does not, their bridge ends this call.
+        Settlement::End(ReasonCode::AskerGone, _)
+            if call.final_status == 200
+                && call.participant.exists()
+                && call.info.bridge.is_some() => {}
         Settlement::End(reason, cause) => {
             call.parts.cause.inherit(cause, cx.now);
             call.end(reason, cx);
@@ -468,8 +481,18 @@ fn begin_fallback(
 pub(super) fn end(call: &mut LiveCall, reason: ReasonCode, cx: &mut CallContext<'_>) {
     cx.ringing.connecting.remove(call.slot);
     let cause = call.parts.cause.of_peer();
-    if let Some(handle) = cx.ringing.handles.remove(call.slot) {
-        handle.stop(cause);
+    // The target of a transfer waits in another room, which the next gateway does not know.
+    let is_transfer = matches!(
+        cx.ringing.rings.purpose(call.slot),
+        Some(Purpose::Transfer(_))
+    );
+    match cx.ringing.handles.remove(call.slot) {
+        Some(handle) if reason == ReasonCode::TakenOver && !is_transfer => {
+            cx.ringing.taken_over.insert(call.slot, ());
+            handle.abandon();
+        }
+        Some(handle) => handle.stop(cause),
+        None => {}
     }
     if reason == ReasonCode::DuplicateIdentity {
         cx.ringing.rings.handle_displacement(call.slot);

@@ -1,14 +1,15 @@
-//! Calls whose agent has failed for good.
+//! Calls whose agent has failed for good, or whose requester has gone.
 
 use std::time::{Duration, Instant};
 
 use tandem_call_log::CallFilter;
-use tandem_model::{AgentDispatch, DispatchId, JobId, ReasonCode, RoomName};
+use tandem_model::{AgentDispatch, DispatchId, EndCause, JobId, ReasonCode, RoomName, attribute};
+use tandem_outbound::{Originate as _, Settlement};
 use tandem_rooms::{Dispatch, JobKind, JobProgress, JobRecord};
 use tandem_test_kit::until;
 
 use crate::dialogs::bench::{Bench, SDP, ScriptedDialog};
-use crate::dialogs::details::{in_eu, place};
+use crate::dialogs::details::{in_eu, place, place_with};
 
 /// Lets the agent of the only call fail, and a minute pass in its room.
 fn fail_agent(bench: &Bench) {
@@ -39,16 +40,38 @@ fn fail_agent(bench: &Bench) {
     bench.rooms.reap(now + Duration::from_secs(60));
 }
 
-#[test]
-fn abandoned_callee_is_hung_up() {
-    let bench = in_eu(Bench::new());
-    let callee = ScriptedDialog::new(&bench);
-    place(&bench, &callee, "+4930123456");
+fn answer(callee: &ScriptedDialog) {
     let lines = format!(
         "Contact: <sip:{}>\r\nContent-Type: application/sdp\r\n",
         callee.address()
     );
     callee.answer_as(&callee.expect_request("INVITE"), (200, "t1"), &lines, SDP);
+    callee.expect_request("ACK");
+}
+
+/// A gateway that was paused still has the ring of a caller that another one has taken over.
+#[test]
+fn callee_in_a_bridge_outlasts_the_ring_of_a_former_gateway() {
+    let bench = in_eu(Bench::new());
+    let callee = ScriptedDialog::new(&bench);
+    let bridge = [(attribute::BRIDGE_ID.into(), "b".into())].into();
+    let call = place_with(&bench, &callee, "+4930123456", bridge);
+    answer(&callee);
+
+    for reason in [ReasonCode::AskerGone, ReasonCode::OtherPartyHangup] {
+        let end = Settlement::End(reason, EndCause::default());
+        bench.block_on(bench.originator.settle(&call, end));
+    }
+
+    assert!(callee.expect_bye().contains("other-party-hangup"));
+}
+
+#[test]
+fn abandoned_callee_is_hung_up() {
+    let bench = in_eu(Bench::new());
+    let callee = ScriptedDialog::new(&bench);
+    place(&bench, &callee, "+4930123456");
+    answer(&callee);
 
     fail_agent(&bench);
 

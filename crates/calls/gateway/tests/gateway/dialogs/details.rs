@@ -295,6 +295,15 @@ fn quality_of_both_directions() {
 
 /// Places a call to this number at the address of `callee`, over a trunk for Germany.
 pub(crate) fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> CallId {
+    place_with(bench, callee, number, Attributes::new())
+}
+
+pub(crate) fn place_with(
+    bench: &Bench,
+    callee: &ScriptedDialog,
+    number: &str,
+    attributes: Attributes,
+) -> CallId {
     let call = CallId::from_random(7);
     let request = OutboundRequest {
         call: call.clone(),
@@ -321,7 +330,7 @@ pub(crate) fn place(bench: &Bench, callee: &ScriptedDialog, number: &str) -> Cal
             identity: "callee".into(),
             name: "".into(),
             metadata: "".into(),
-            attributes: Attributes::new(),
+            attributes,
             hide_phone_number: true,
             dialtone: None,
             krisp_enabled: false,
