@@ -211,7 +211,7 @@ fn callee_that_answers_in_a_new_room_waits_for_its_caller() {
         room.wait(BRIDGE_TIMEOUT - SECOND);
         assert!(has_callee(&room));
         if does_caller_follow {
-            room.join(leg(1, "caller"), vec![audio(1)]).expect("joined");
+            room.join(leg(3, "caller"), vec![audio(3)]).expect("joined");
         }
         room.wait(SECOND);
         assert_eq!(has_callee(&room), does_caller_follow);

@@ -57,10 +57,12 @@ fn only_the_callee_of_a_bridge_starts_early_media() {
 fn callee_that_answers_after_its_caller_has_left_is_removed() {
     for has_left in [false, true] {
         let mut room = two_phones();
+        set(&mut room, 1, attribute::CALL_ID, "caller");
+        set(&mut room, 1, attribute::BRIDGE_ID, "b");
+        set(&mut room, 2, attribute::BRIDGED_CALL_ID, "caller");
         if has_left {
+            set(&mut room, 1, attribute::BRIDGE_ID, "");
             room.leave(&sid(1));
-        } else {
-            set(&mut room, 1, attribute::BRIDGE_ID, "b");
         }
         let answer = [
             (attribute::EARLY_MEDIA_FOR, ""),

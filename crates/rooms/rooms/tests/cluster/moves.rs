@@ -133,3 +133,36 @@ fn lost_call_ends_its_bridge_after_the_wait_for_its_phone() {
     // The next gateway of a call waits this long for a phone that must reconnect.
     assert!(lost_at.elapsed() > Duration::from_secs(30));
 }
+
+#[test]
+fn call_that_ends_between_two_rooms_ends_its_other_party() {
+    let mut nodes = nodes(3);
+    let name = room_owned_by(&nodes[2], "bridged");
+    let [mut caller, mut callee] = [(0, 440.0), (1, 1000.0)].map(|(node, hertz): (usize, f32)| {
+        ToneParticipant::call_with(&nodes[node], Codec::Pcmu, hertz, |leg, sink| {
+            let mut join = join(&name, &hertz.to_string(), Some(leg), sink);
+            join.attributes.extend([
+                (attribute::CALL_ID.into(), join.identity.clone()),
+                (attribute::BRIDGE_ID.into(), "b".into()),
+            ]);
+            join
+        })
+        .joined()
+    });
+    hear_each_other([&mut caller, &mut callee], [440.0, 1000.0]);
+    let Some(Membership::Remote(participant)) = &mut caller.membership else {
+        panic!("the room is on the third node");
+    };
+
+    nodes[2].kill();
+    participant.set_attributes(&[(attribute::BRIDGE_ID, "")]);
+    caller.membership = None;
+    set_alive(&nodes, |id| id != 3);
+
+    // No timeout of the room runs in this test.
+    wait_until("the callee is hung up", || {
+        callee
+            .sink
+            .has(|event| event == RoomEvent::Removed(RemovalReason::BridgeEnded))
+    });
+}
