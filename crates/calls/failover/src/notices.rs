@@ -116,6 +116,15 @@ impl Notices {
             .is_some_and(|queue| queue.waiting.contains_key(id) || queue.pending.contains_key(id))
     }
 
+    /// The nodes that have failed to receive notices.
+    pub(crate) fn unreached(&self) -> impl Iterator<Item = NodeId> {
+        let failed = self
+            .0
+            .iter()
+            .filter(|(_, queue)| queue.retries_at.is_some());
+        failed.map(|(node, _)| *node)
+    }
+
     /// Whether a node that answers has yet to receive notices.
     pub(crate) fn is_busy(&self, members: &Members) -> bool {
         self.0.keys().any(|node| members.is_alive(*node))

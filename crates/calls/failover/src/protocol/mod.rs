@@ -397,8 +397,10 @@ impl Protocol {
         // The lease lapses well before a standby acts on a pause.
         let lease = self.config.silence_timeout / 2;
         if self.fence.notice_pause(lease, &self.config, now) {
-            let overdue = self.standbys.overdue(self.config.silence_timeout, now);
-            let round = self.fence.ask(overdue, self.own.version(), now);
+            let mut nodes = self.standbys.overdue(self.config.silence_timeout, now);
+            // A former primary that has not heard of a move may have restarted meanwhile, and taken its call back.
+            nodes.extend(self.notices.unreached());
+            let round = self.fence.ask(nodes, self.own.version(), now);
             self.fence.withhold_lease(round, now);
             self.reopen_contests();
         }
