@@ -41,11 +41,7 @@ fn random_faults() {
 
 #[test]
 fn call_at_two_hosts_with_the_address_ends_once() {
-    run_race(
-        Race::TwoAtAddress,
-        Mix::Addresses,
-        &[128, 269, 284, 610, 732],
-    );
+    run_race(Race::TwoAtAddress, Mix::Addresses, &[28, 57, 58, 64, 85]);
 }
 
 /// Unlike [`random_faults`], these leave a way to every peer, so no call may end.

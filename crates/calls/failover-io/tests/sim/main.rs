@@ -107,62 +107,73 @@ fn for_each_seed(run: impl Fn(u64) + std::panic::RefUnwindSafe) {
 
 #[test]
 fn standby_ends_no_call_that_a_silent_one_behind_it_continues() {
-    run_race(Race::RivalOutOfReach, Mix::Plain, &[216]);
+    run_race(Race::RivalOutOfReach, Mix::Full, &[176, 209, 223]);
 }
 
 #[test]
 fn isolated_standby_ends_no_call_that_its_restarted_primary_continues() {
-    run_race(Race::PrimaryOutOfReach, Mix::Plain, &[273]);
+    run_race(Race::PrimaryOutOfReach, Mix::Plain, &[2, 293]);
 }
 
 #[test]
 fn two_standbys_that_both_count_as_first_report_one_end() {
-    run_race(Race::BothFirst, Mix::Plain, &[25, 174, 874]);
+    run_race(Race::BothFirst, Mix::Plain, &[44, 56, 80]);
 }
 
 #[test]
 fn primary_ends_no_call_that_a_crashed_standby_has_on_its_disk() {
-    run_race(Race::EndOfCallOnDisk, Mix::Plain, &[718, 973]);
+    run_race(Race::EndOfCallOnDisk, Mix::Full, &[51, 66, 189]);
 }
 
 #[test]
 fn cut_during_an_attempt_ends_no_call() {
-    run_race(Race::CutDuringAttempt, Mix::Plain, &[901, 908]);
+    run_race(Race::CutDuringAttempt, Mix::Plain, &[29, 33]);
 }
 
 #[test]
 fn paused_node_ends_no_call_that_its_restarted_primary_took_back() {
-    run_race(Race::PausedAttempt, Mix::Plain, &[702]);
+    run_race(Race::PausedAttempt, Mix::Full, &[32, 101]);
 }
 
 #[test]
 fn failed_attempt_leaves_the_next_node_its_turn() {
-    run_race(Race::NextTurn, Mix::Plain, &[359, 1771, 1985]);
+    run_race(Race::NextTurn, Mix::Plain, &[25, 31, 35]);
 }
 
 #[test]
 fn healing_partition_ends_a_call_once() {
-    run_race(Race::HealDuringAttempt, Mix::Plain, &[1581]);
+    run_race(Race::HealDuringAttempt, Mix::Plain, &[34, 37]);
 }
 
 #[test]
 fn latched_audio_that_returns_ends_no_moved_call() {
-    run_race(Race::LatchedToFormerPrimary, Mix::Sbcs, &[398]);
+    let (mut world, id) = world_behind(Sbc::Latches);
+    world.calls.get(&id).has_bot = true;
+    Fault::LoseCluster(11).inject(&mut world);
+    world.run_for(seconds(30));
+    // The former primary loses its bot and the audio, and gets the audio back before the news of the move.
+    Fault::Isolate(11).inject(&mut world);
+    world.run_for(seconds(7));
+    world.network.heal();
+    world.run_for(seconds(5));
+    assert!(world.races().contains_key(&Race::LatchedToFormerPrimary));
+    assert_eq!(world.calls.ends(), [0]);
+    world.heal_and_check();
 }
 
 #[test]
 fn attempt_on_a_disk_ends_no_call_that_its_restarted_primary_took_back() {
-    run_race(Race::AttemptOnDisk, Mix::Full, &[573]);
+    run_race(Race::AttemptOnDisk, Mix::Full, &[26, 91, 98]);
 }
 
 #[test]
 fn standbys_with_one_epoch_end_a_call_once() {
-    run_race(Race::SameEpoch, Mix::Full, &[445, 505, 522, 804]);
+    run_race(Race::SameEpoch, Mix::Full, &[25, 27, 41]);
 }
 
 #[test]
 fn request_is_not_acknowledged_by_a_standby_that_has_missed_its_gateway() {
-    run_race(Race::RequestAfterMove, Mix::Full, &[27, 210, 432]);
+    run_race(Race::RequestAfterMove, Mix::Full, &[107, 231, 298]);
 }
 
 #[test]
@@ -250,6 +261,22 @@ fn witness_remembers_a_moved_call_that_has_ended() {
     world.network.heal();
     world.run_for(seconds(150));
     assert_eq!(world.calls.ends(), [1]);
+}
+
+#[test]
+fn paused_standby_ends_no_call_that_its_silent_primary_took_back() {
+    let mut world = World::new(1, &[11, 12]);
+    world.start_call(11, &[], calls::Manner::Accepts);
+    world.run_for(seconds(2));
+    Fault::PowerOff(11).inject(&mut world);
+    world.run_for(seconds(5));
+    assert_eq!(world.calls.followed_nodes(), [12]);
+    // Longer than the media timeout, which then fires before the notice of the restarted node is read.
+    Fault::Pause(12, seconds(20)).inject(&mut world);
+    Fault::Restart(11).inject(&mut world);
+    world.run_for(seconds(30));
+    assert_eq!(world.calls.followed_nodes(), [11]);
+    assert_eq!(world.calls.ends(), [0]);
 }
 
 #[test]

@@ -89,7 +89,9 @@ impl Network {
         if self.cuts.contains(&[from, to]) || random.random_bool(self.loss) {
             return None;
         }
-        let mut delay = round_trip(from, to) / 2;
+        // The tasks of a node run in any order, so a message may overtake another that takes a shorter way.
+        let scheduling = Duration::from_micros(random.random_range(0..10_000));
+        let mut delay = round_trip(from, to) / 2 + scheduling;
         if random.random_bool(self.loss) {
             delay += Duration::from_millis(random.random_range(200..3000));
         }

@@ -52,6 +52,14 @@ fn random_stalls_lose_no_call() {
     for_each_seed(|seed| drop(survive_stalls(seed, &[])));
 }
 
+#[test]
+#[should_panic = "has deleted its copy of the live call"]
+fn stalls_delete_copies_in_the_former_release() {
+    for seed in 0..100 {
+        survive_stalls(seed, PAIRS);
+    }
+}
+
 /// A survey passes a standby, a witness and a primary, and one of them with the current release is enough.
 #[test]
 fn relayed_survey_deletes_no_copy_during_an_upgrade() {
@@ -82,8 +90,8 @@ fn stall_primary(former_release: &[NodeId]) -> World {
         world.downgrade(node);
     }
     world.start_call(11, &[], Manner::Accepts);
-    // The standby of another region is far enough for the witness to reply before the next batch arrives.
-    for millis in (400..900).step_by(25) {
+    // The witness must happen to reply before the primary's own reply and its next batch arrive.
+    for millis in (450..750).step_by(2) {
         world.run_for(seconds(2));
         Fault::Pause(11, Duration::from_millis(millis)).inject(&mut world);
     }
@@ -142,7 +150,7 @@ fn call_is_overdue_while_its_running_standby_keeps_no_copy() {
     let id = world.start_call(11, &[], Manner::Accepts);
     world.set_drops_copies(12, true);
     world.run_for(seconds(4));
-    assert_eq!(world.protection_of(&id).standbys, []);
+    assert!(world.protection_of(&id).standbys.is_empty());
     assert_eq!(world.protection(11).standby.overdue, 0);
     world.run_for(seconds(2));
     let overdue = Coverage {

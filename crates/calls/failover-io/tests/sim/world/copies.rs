@@ -1,6 +1,7 @@
 //! Checks that standbys keep the copies of live calls, and that primaries tell the truth about them.
 
 use std::collections::BTreeMap;
+use std::time::Instant;
 
 use tandem_failover::{Batch, CallProtection, DropReason, NodeId, Process, Protection};
 use tandem_model::CallId;
@@ -9,7 +10,7 @@ use super::World;
 
 /// The copies of live calls that each standby has deleted since the last batch of each primary.
 #[derive(Default)]
-pub(super) struct Deletions(BTreeMap<[Process; 2], Vec<(CallId, DropReason)>>);
+pub(super) struct Deletions(BTreeMap<[Process; 2], Vec<(Instant, CallId, DropReason)>>);
 
 impl World {
     pub(super) fn note_deletion(
@@ -25,14 +26,18 @@ impl World {
                 .0
                 .entry([standby, primary])
                 .or_default()
-                .push((id, reason));
+                .push((self.now, id, reason));
         }
     }
 
     /// A deletion was wrong if the primary goes on with the same term, and so still relies on the copy.
-    pub(super) fn check_deletions(&mut self, standby: Process, batch: &Batch) {
-        let deleted = self.deletions.0.remove(&[standby, batch.primary]);
-        for (id, reason) in deleted.into_iter().flatten() {
+    pub(super) fn check_deletions(&mut self, standby: Process, batch: &Batch, sent_at: Instant) {
+        let Some(deleted) = self.deletions.0.get_mut(&[standby, batch.primary]) else {
+            return;
+        };
+        // A batch that was already on its way may be of a term that the primary has given up since.
+        let is_judged = |(at, ..): &mut (Instant, _, _)| batch.is_first || *at < sent_at;
+        for (_, id, reason) in deleted.extract_if(.., is_judged).collect::<Vec<_>>() {
             assert!(
                 batch.is_first || !self.is_live_at(batch.primary, &id),
                 "seed {}: {} has deleted its copy of the live call {id}: {reason:?}",

@@ -579,7 +579,7 @@ impl World {
                 {
                     batch.saved.clear();
                 }
-                self.note_transit(&request, sent_at);
+                self.note_arrival(process, &request, sent_at);
                 self.handle_request(id, from, number, method, request);
             }
             Event::Outcome { number, reply } => {
@@ -753,11 +753,12 @@ impl World {
         }
     }
 
-    /// The clock of a call stands still while its copy is on its way.
-    fn note_transit(&mut self, request: &Request, sent_at: Instant) {
+    fn note_arrival(&mut self, receiver: Process, request: &Request, sent_at: Instant) {
         let Request::Store { batch, .. } = request else {
             return;
         };
+        self.check_deletions(receiver, batch, sent_at);
+        // The clock of a call stands still while its copy is on its way.
         for (id, copy) in &batch.saved {
             let call = self.calls.get(id);
             call.note_transit(copy.epoch, self.now - sent_at);
@@ -784,7 +785,6 @@ impl World {
             if let (Request::Store { batch, .. }, Some(_)) = (&request, &report) {
                 self.requests.note_stored(standby, batch);
                 self.observe_requests(from);
-                self.check_deletions(standby, batch);
             }
             return self.reply(id, from, number, method, report);
         };

@@ -85,11 +85,12 @@ impl World {
             && self.carries(follows, id)
             && !self.network.connects(process.node, follows.node)
         {
-            self.count(if self.is_taken_back(id) {
+            let race = if self.is_taken_back(id) {
                 Race::PrimaryOutOfReach
             } else {
                 Race::RivalOutOfReach
-            });
+            };
+            self.count(race);
         }
         let earlier = self.races.attempts.get(id).cloned().unwrap_or_default();
         for other in earlier.iter().filter(|other| other.process != process) {
