@@ -53,20 +53,19 @@ impl Site {
     /// The status of the only transfer in the record of the ended call, and the webhooks about it.
     fn result(&self) -> (Value, Vec<String>) {
         let mut events = Vec::new();
-        let end = loop {
+        loop {
             let event = self.receiver.next();
             match event["event"].as_str().expect("a name") {
-                "call_ended" if event["call"]["direction"] == "inbound" => break event,
+                "call_ended" if event["call"]["direction"] == "inbound" => break,
                 name if name.starts_with("call_transfer") => events.push(name.to_owned()),
                 _ => {}
             }
-        };
+        }
         let record = until("the record is stored", || {
-            let request = json!({"call_id": end["call"]["call_id"]});
-            let (_, answer) = self
-                .node
-                .post("/twirp/tandem.admin.v1.Admin/GetCall", &request);
-            Some(answer).filter(|call| call["state"] == "ended")
+            let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
+            let (_, answer) = self.node.post(path, &json!({"which": "ended"}));
+            let mut calls = answer["calls"].as_array()?.iter();
+            calls.find(|call| call["to"] == "100").cloned()
         });
         assert!(record["transfers"][1].is_null(), "{record}");
         (record["transfers"][0]["status"].clone(), events)

@@ -407,7 +407,7 @@ fn every_way_inherits() {
 fn every_way_is_listed() {
     let files_with = |pattern: &str| -> BTreeSet<String> {
         let found = std::process::Command::new("grep")
-            .args(["-rlE", pattern, "."])
+            .args(["-rlE", "--exclude=*_tests.rs", pattern, "."])
             .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../calls/gateway/src"))
             .output()
             .expect("grep runs");
