@@ -1,10 +1,11 @@
 """Short stalls of nodes, as on a busy host, and the check that calls still have their copies afterwards."""
 import math
 import random
+import re
 import time
 from collections.abc import Callable
 
-from world import RegionalNode, World
+from world import World
 
 STALL_SECONDS = (0.2, 3)
 # The standbys suspect a node and ask witnesses, whose probes arrive as it wakes up. No call moves yet.
@@ -20,8 +21,8 @@ def stall_seconds(dice: random.Random, longest: float = STALL_SECONDS[1]) -> flo
     return math.exp(dice.uniform(math.log(STALL_SECONDS[0]), math.log(longest)))
 
 
-def copies(node: RegionalNode, holder: str) -> int:
-    return int(node.metric(f'tandem_failover_copies{{holder="{holder}"}}') or 0)
+def copies(page: str, holder: str) -> int:
+    return sum(map(int, re.findall(rf'(?m)^tandem_failover_copies{{holder="{holder}"}} (\d+)$', page)))
 
 
 def missing_copies(world: World, answered: int) -> str:
@@ -30,8 +31,9 @@ def missing_copies(world: World, answered: int) -> str:
     Each region must have two gateways, and no call may be bound to regions. A call then has one copy at its gateway's
     neighbour, and one in another region.
     """
-    own = {node: copies(node, "owner") for node in world.nodes}
-    held = {node: copies(node, "standby") for node in world.nodes}
+    pages = {node: node.get("/metrics").text for node in world.nodes}
+    own = {node: copies(page, "owner") for node, page in pages.items()}
+    held = {node: copies(page, "standby") for node, page in pages.items()}
     counts = ", ".join(f"{node} carries {own[node]} and holds {held[node]}" for node in world.nodes)
     if sum(own.values()) < answered:
         return f"{answered} calls are answered, and not all are saved: {counts}"
