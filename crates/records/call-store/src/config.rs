@@ -8,10 +8,10 @@ use std::time::Duration;
 use tandem_model::Region;
 
 use crate::StoreError;
-use crate::spool::SPOOL_FILES;
 use crate::sql::remove_file;
 
 pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+pub(crate) const SPOOL_FILES: [&str; 2] = ["spool-0", "spool-1"];
 /// Without [`Retention::max_bytes`], the limit of a node's own database, and the size of PostgreSQL that raises a warning.
 pub(crate) const DEFAULT_MAX_BYTES: u64 = 20_000_000_000;
 

@@ -24,9 +24,9 @@ use tandem_wire::internal::record_entry::Change;
 use tokio::sync::watch;
 
 use crate::codec;
+use crate::config::SPOOL_FILES;
 use crate::entries::Author;
 
-pub(crate) const SPOOL_FILES: [&str; 2] = ["spool-0", "spool-1"];
 /// The least time between two writes. Each wakes the thread, which costs more than the records of several calls.
 const WRITE_PAUSE: Duration = Duration::from_millis(20);
 /// That of the SIP threads, so that they cannot answer calls while this thread waits for a processor.

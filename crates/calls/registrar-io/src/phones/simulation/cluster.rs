@@ -166,7 +166,7 @@ impl Cluster {
     }
 
     pub(super) fn store(&mut self, node: u64) {
-        let process = self.running.get_mut(&node).unwrap();
+        let process = self.running.get_mut(&node).expect("it runs");
         let disk = self.disks.entry(node).or_default();
         // The first write of a process replaces the file, and the others append.
         if process.stored == Cursor::default() {
@@ -226,10 +226,11 @@ impl Cluster {
             "REGISTER sip:pbx SIP/2.0\nVia: SIP/2.0/UDP 192.0.2.7;rport;branch=z9hG4bK{cseq}\nFrom: <sip:ann@pbx>;tag=a\n\
              To: <sip:ann@pbx>\nCall-ID: c\nCSeq: {cseq} REGISTER\nm: <{uri}>;expires={expires_s}\n\n"
         );
-        let message = sip::Message::parse(text.into(), &Limits::default()).unwrap();
-        let request = Register::parse(&message, flow(), &Policy::default()).unwrap();
+        let message = sip::Message::parse(text.into(), &Limits::default()).expect("a message");
+        let request =
+            Register::parse(&message, flow(), &Policy::default()).expect("a registration");
         let account = &self.accounts.0[account];
-        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        let locations = &mut self.running.get_mut(&node).expect("it runs").locations;
         locations
             .register(
                 account,
@@ -238,7 +239,7 @@ impl Cluster {
                 &RefusedNetworks::default(),
                 self.now,
             )
-            .unwrap();
+            .expect("registered");
         let binding = changes(locations, &mut Cursor::default())
             .into_iter()
             .filter(|(id, _)| *id == account.id)
@@ -254,7 +255,7 @@ impl Cluster {
             new,
             ..MessageSummary::default()
         };
-        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        let locations = &mut self.running.get_mut(&node).expect("it runs").locations;
         locations.set_messages(
             &self.accounts.0[account].id,
             Revision(1),
@@ -265,7 +266,7 @@ impl Cluster {
     }
 
     pub(super) fn look_up(&mut self, node: u64, account: usize) -> Lookup {
-        let exchange = &mut self.running.get_mut(&node).unwrap().exchange;
+        let exchange = &mut self.running.get_mut(&node).expect("it runs").exchange;
         exchange.look_up(
             &self.accounts.0[account].id,
             Duration::from_secs(10),
@@ -275,19 +276,19 @@ impl Cluster {
 
     /// The node's own copy, without a look-up.
     pub(super) fn presence(&mut self, node: u64, account: usize) -> Presence {
-        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        let locations = &mut self.running.get_mut(&node).expect("it runs").locations;
         locations.presence(&self.accounts.0[account].id, &self.accounts, self.now)
     }
 
     pub(super) fn keep_alive(&mut self, node: u64) {
-        let locations = &mut self.running.get_mut(&node).unwrap().locations;
+        let locations = &mut self.running.get_mut(&node).expect("it runs").locations;
         locations.handle_keep_alive(flow());
     }
 
     pub(super) fn run(&mut self, steps: u64) {
         for _ in 0..steps {
             self.step += 1;
-            self.now.unix_nanos += u64::try_from(STEP.as_nanos()).unwrap();
+            self.now.unix_nanos += u64::try_from(STEP.as_nanos()).expect("a short step");
             for node in 0..self.size {
                 self.work(node);
             }
@@ -324,7 +325,7 @@ impl Cluster {
         });
         let mut batches = Vec::new();
         for to in exchange.due_nodes().collect::<Vec<_>>() {
-            let batch = exchange.next_batch(to, locations).unwrap();
+            let batch = exchange.next_batch(to, locations).expect("a due batch");
             pending.insert(to, (batch.sequence, self.step));
             batches.push((to, batch));
         }
@@ -369,7 +370,7 @@ impl Cluster {
             Payload::Batch(sequence, bytes) => {
                 let batch = from_wire::batch(from, &decode(&bytes), self.now);
                 let reply = exchange.handle_batch(batch, locations, &self.accounts, self.now);
-                let bytes = to_wire::reply(&reply.unwrap(), self.now).encode_to_vec();
+                let bytes = to_wire::reply(&reply.expect("a reply"), self.now).encode_to_vec();
                 let awaited = self.running[&from].pending.get(&to);
                 self.late_batches += usize::from(awaited.is_none_or(|(one, _)| *one != sequence));
                 self.send(to, from, Payload::Reply(sequence, bytes));
