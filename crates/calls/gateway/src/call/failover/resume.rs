@@ -24,7 +24,7 @@ use super::unanswered::Unconfirmed;
 use crate::call::media::{CallMedia, probe};
 use crate::call::ringing::bridge;
 use crate::call::session_timer::SessionRefresh;
-use crate::call::{CallContext, LiveCall, transfer};
+use crate::call::{CallContext, LiveCall};
 use crate::saved_call::SavedCall;
 use crate::services::Services;
 
@@ -286,7 +286,7 @@ pub(super) fn complete_take_over(call: &mut LiveCall, kind: Move, cx: &mut CallC
     call.failover
         .peer_media
         .begin_check(&call.id, kind, &call.media, cx.services, cx.now);
-    transfer::inherited::resume(call, cx);
+    call.resume_transfers(cx);
     if let Some(reason) = take_over
         .as_ref()
         .and_then(|take_over| take_over.deferred_end)

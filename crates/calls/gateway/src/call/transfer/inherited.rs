@@ -16,18 +16,22 @@ use crate::command::ReferOutcome;
 const WATCH_INTERVAL: Duration = Duration::from_millis(500);
 /// How long the room may lack the target. One that has answered may be taken over itself, or follow the room to another node.
 const ABSENCE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long the room's node may fail to answer. By then the calls of that room have found another node, or have ended.
+const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Goes on with the transfers of a call whose peer has accepted this gateway. [`LiveCall::drive`] must be running.
-pub(in crate::call) fn resume(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    call.parts.transfer.resume(cx.now);
-    if call.referral.is_pending() {
-        watch_target(call, cx);
-    } else if !call.parts.transfer.is_active() {
-        cx.services.fail_open_transfers(&call.id);
-    }
-    if let Some(step) = call.referral.unfinished_step() {
-        let input = super::carry_out_referral_step(call, step, cx);
-        call.handle_inputs(input, cx.now);
+impl LiveCall {
+    /// Goes on with the transfers of a call whose peer has accepted this gateway. [`LiveCall::drive`] must be running.
+    pub(in crate::call) fn resume_transfers(&mut self, cx: &mut CallContext<'_>) {
+        self.parts.transfer.resume(cx.now);
+        if self.referral.is_pending() {
+            watch_target(self, cx);
+        } else if !self.parts.transfer.is_active() {
+            cx.services.fail_open_transfers(&self.id);
+        }
+        if let Some(step) = self.referral.unfinished_step() {
+            let input = super::carry_out_referral_step(self, step, cx);
+            self.handle_inputs(input, cx.now);
+        }
     }
 }
 
@@ -60,13 +64,21 @@ impl TargetWatch {
     /// The ringing timeout of the target bounds the wait.
     async fn outcome(self) -> ReferOutcome {
         let mut last_seen = Instant::now();
-        while last_seen.elapsed() < ABSENCE_TIMEOUT {
+        let mut absent_since = None;
+        while last_seen.elapsed() < UNREACHABLE_TIMEOUT
+            && absent_since.is_none_or(|since: Instant| since.elapsed() < ABSENCE_TIMEOUT)
+        {
             let listed = self.cluster.list_participants(&self.room).await;
+            // A node that does not answer says nothing about the target.
+            absent_since = listed
+                .is_ok()
+                .then(|| absent_since.unwrap_or_else(Instant::now));
             for target in listed.iter().flatten().filter(|one| self.is_target(one)) {
                 if CallStatus::of(&target.attributes).is_some_and(CallStatus::is_answered) {
                     return ReferOutcome::ANSWERED;
                 }
                 last_seen = Instant::now();
+                absent_since = None;
             }
             sleep(WATCH_INTERVAL).await;
         }

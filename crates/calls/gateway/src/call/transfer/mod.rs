@@ -4,7 +4,7 @@
 //! place of the old one. This file passes the events of both kinds of REFER to their state machines in `tandem-call`.
 //! `inherited.rs` goes on with them after a failover.
 
-pub(super) mod inherited;
+mod inherited;
 pub(crate) mod pending;
 pub(crate) mod refer_in;
 pub(super) mod refer_out;
