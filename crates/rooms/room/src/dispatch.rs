@@ -86,6 +86,8 @@ impl Dispatches {
         if self.all.len() >= MAX_DISPATCHES {
             return Err(TooManyDispatches);
         }
+        // The automatic dispatch of a reopened room is no successor.
+        self.has_lost_agent &= dispatch.agent.agent_name.is_empty();
         self.all.push(Arc::new(dispatch));
         Ok(())
     }
@@ -136,7 +138,7 @@ impl Dispatches {
                 JobProgress::Waiting => {
                     is_waiting |= job.assignment.is_some() || self.is_named(job)
                 }
-                JobProgress::Failed => has_failed = true,
+                JobProgress::Failed => has_failed |= !self.has_finished_successor(job),
                 JobProgress::Succeeded => {}
             }
         }
@@ -144,6 +146,18 @@ impl Dispatches {
             return Some(ReasonCode::NoAgentWorker);
         }
         has_failed.then_some(ReasonCode::AgentFailed)
+    }
+
+    /// Whether an agent that was requested later has finished its work. Agents that were requested together have
+    /// different tasks, so none makes up for another.
+    fn has_finished_successor(&self, failed: &JobRecord) -> bool {
+        let requested_at = |job: &JobRecord| {
+            let dispatch = self.all.iter().find(|one| one.id == job.dispatch)?;
+            Some(dispatch.created_at)
+        };
+        self.jobs.iter().any(|job| {
+            job.progress == JobProgress::Succeeded && requested_at(job) > requested_at(failed)
+        })
     }
 
     fn is_named(&self, job: &JobRecord) -> bool {

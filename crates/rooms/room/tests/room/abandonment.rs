@@ -110,6 +110,21 @@ fn notice_follows_from_the_jobs() {
 }
 
 #[test]
+fn later_agent_that_finishes_makes_up_for_a_failed_one() {
+    let mut room = room_with_phone("active");
+    add_job(&mut room, 1, JobProgress::Failed);
+    let finished = job(2, JobProgress::Succeeded);
+    let later = Dispatch {
+        id: finished.dispatch.clone(),
+        agent: AgentDispatch::default(),
+        created_at: Timestamp { unix_nanos: 1 },
+    };
+    room.room.add_dispatch(later).expect("added");
+    room.room.keep_job(finished);
+    assert_eq!(first_notice(&mut room), None);
+}
+
+#[test]
 fn job_that_no_worker_has_taken_counts_only_for_a_named_agent() {
     for (name, is_told) in [("dialler", true), ("", false)] {
         let mut room = room_with_phone("active");
