@@ -49,6 +49,9 @@ fn abandoned_stream_takes_no_entries_from_its_successor() {
             let before = simulation.net.count(Event::AbandonedStreamRead);
             assert_eq!(relieve(&simulation).await, Revision(3), "seed {seed}");
             assert!(simulation.net.count(Event::AbandonedStreamRead) > before);
+            // Only an entry that the successor has sent is acknowledged.
+            let leader = simulation.node(1).expect("it runs").status();
+            assert_eq!(leader.lag_of(GATEWAY), Some(0), "seed {seed}");
             simulation.stop_all().await;
         });
     }
