@@ -1,6 +1,5 @@
 """Rolling upgrades from the binary in OLD, while keepalived moves the address of the calls."""
 import os
-import subprocess
 import sys
 import time
 import types
@@ -11,7 +10,6 @@ from cluster.live_traffic import SETTINGS, Traffic
 from floating import CARRIER_HOST, FLOATING_IP, Gateway, LanWorld
 from kit.node import SIP_PORT
 from kit.releases import upgrade
-from kit.runner import skip
 from kit.wait import until
 from lan import ipv4
 
@@ -31,12 +29,6 @@ CLOUD_SECONDS = 20
 
 def former_binary():
     return os.path.abspath(os.environ.get("OLD") or sys.exit("Set OLD to the binary of a release, or run `cargo xtask long upgrade`."))
-
-
-def require_former_release():
-    version = subprocess.check_output([former_binary(), "--version"], text=True).split()[1]
-    if [int(part) for part in version.split(".")[:2]] < [0, 3]:
-        skip(f"an upgrade at a floating address needs release 0.3.0 or later in OLD, because {version} has no such addresses")
 
 
 def upgrade_and_find_holder(world, node):

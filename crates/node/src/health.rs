@@ -1,4 +1,4 @@
-//! The part of the health checks that needs a timer: it notices a lasting obstacle to changes, and keeps losses over a restart.
+//! The part of the health checks that needs a timer: it notices a lasting obstacle to changes and outdated members, and keeps losses over a restart.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -14,13 +14,15 @@ use tokio::task::spawn_blocking;
 const PERIOD: Duration = Duration::from_secs(1);
 /// A shorter obstacle is an election, which takes up to 6 s between regions.
 const MAX_WRITE_PAUSE: Duration = Duration::from_secs(10);
+/// Each look copies the heartbeats of all members.
+const RELEASE_PERIOD: Duration = Duration::from_secs(5);
 const LOSSES_FILE: &str = "losses.json";
 
 /// Runs until it is dropped.
 pub(crate) async fn watch(nodes: &Nodes, data_dir: PathBuf) {
     let file = LossFile::open(data_dir.join(LOSSES_FILE));
     // Apart, so that a stalled disk does not hide that it stops the changes.
-    tokio::join!(watch_writes(nodes), file.keep_current());
+    tokio::join!(watch_writes(nodes), watch_releases(nodes), file.keep_current());
 }
 
 /// Saves the losses once more, after the last call has ended.
@@ -46,6 +48,16 @@ async fn watch_writes(nodes: &Nodes) {
         if obstructed_since.get_or_insert_with(Instant::now).elapsed() >= MAX_WRITE_PAUSE {
             Incident::new(Check::WritesRefused, "")
                 .raise(format_args!("changes were refused: {obstacle}"));
+        }
+    }
+}
+
+async fn watch_releases(nodes: &Nodes) {
+    let mut ticks = coarse_interval(RELEASE_PERIOD);
+    loop {
+        ticks.tick().await;
+        if let Some(member) = nodes.outdated_member() {
+            Incident::new(Check::MemberOutdated, "").raise(format_args!("{member}"));
         }
     }
 }

@@ -266,6 +266,7 @@ impl Node {
         let joining = Joining::start(config, managed, &state, enrolment).await?;
         // The leader reaches this node through the server for other nodes, so that must run first.
         state.wait_for_recovery().await;
+        state.nodes().check_releases().await?;
         certificates.wait_for_first_order().await;
         if let Some(url) = member::url(config)
             && let Err(error) = NodeFiles::new(&config.storage.dir).update_url(&url)

@@ -102,8 +102,6 @@ fn settings(gateways: &[NodeInfo]) -> wire::CarrierSettings {
         ips.extend(gateway.rtp_ip);
         rtp_ports.insert(gateway.rtp_ports.clone());
     }
-    // A gateway of release 0.2.0 does not report its ports.
-    rtp_ports.remove("");
     // The alphabetical order of the kinds is also their order of preference.
     uris.sort_by_cached_key(|uri| {
         let transport = TRANSPORTS.iter().position(|name| *name == uri.transport);

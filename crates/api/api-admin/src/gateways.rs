@@ -48,7 +48,7 @@ impl GatewayService {
             let text = format!("page_token is {token:?}, but this list has one page: omit it");
             return Err(ApiError::invalid(text).with("field", "page_token"));
         }
-        Ok(self.list(region.as_ref()).await.into())
+        Ok(self.list(region.as_ref()).into())
     }
 
     /// The SIP addresses that a node has last reported.
@@ -88,21 +88,7 @@ impl GatewayService {
             .collect()
     }
 
-    async fn list(&self, region: Option<&Region>) -> wire::ListGatewaysResponse {
-        let list = self.last_reported(region);
-        if list
-            .gateways
-            .iter()
-            .all(|gateway| !gateway.sip_addresses.is_empty())
-        {
-            return list;
-        }
-        // In a large cluster, a heartbeat may have come through a node of release 0.2.0, which drops the addresses.
-        self.nodes.refresh_heartbeats().await;
-        self.last_reported(region)
-    }
-
-    fn last_reported(&self, region: Option<&Region>) -> wire::ListGatewaysResponse {
+    fn list(&self, region: Option<&Region>) -> wire::ListGatewaysResponse {
         let mut gateways = self.nodes.running_gateways();
         gateways.retain(|gateway| region.is_none() || gateway.region.as_ref() == region);
         gateways.sort_by_cached_key(|gateway| (gateway.region.clone(), gateway.node));
@@ -193,7 +179,7 @@ impl Subscription {
     /// Polls, because a heartbeat expires without any event.
     async fn changed_list(&self) -> wire::ListGatewaysResponse {
         loop {
-            let list = self.gateways.list(self.region.as_ref()).await;
+            let list = self.gateways.list(self.region.as_ref());
             if self.sent.as_ref() != Some(&list) {
                 return list;
             }

@@ -33,22 +33,6 @@ pub fn time(time: tandem_wire::well_known::Timestamp) -> tandem_model::Timestamp
     }
 }
 
-/// Adds the project and the blame to the record of another node, because release 0.2.0 has neither.
-#[must_use]
-pub fn upgraded(mut call: wire::Call) -> wire::Call {
-    call.project = CallId::project_of(&call.call_id).to_string();
-    if call.blame.is_empty()
-        && let Some(reason) = ReasonCode::of_code(&call.reason)
-    {
-        let blame = reason.blame_with_status(call.final_status.try_into().unwrap_or_default());
-        blame.name().clone_into(&mut call.blame);
-        if blame != Blame::Nobody {
-            reason.code().clone_into(&mut call.failure);
-        }
-    }
-    call
-}
-
 /// The record of a call, with the general texts of its reason.
 pub fn call_to_wire(record: &CallRecord) -> wire::Call {
     let verdict = record.verdict.as_ref();

@@ -28,6 +28,8 @@ use crate::lent_headers;
 
 /// The most records of one table and database that what-if replays, the latest ones. They take 2 kB of memory each.
 const MAX_REPLAYED: usize = 50_000;
+/// The most rows that a database reads for one part of a page, in each stage of its search.
+const MAX_SEARCHED_ROWS: u64 = 20_000;
 
 /// A call with all that this node has of it.
 pub struct FoundCall {
@@ -44,8 +46,6 @@ pub(crate) struct TableSearch<'a> {
     pub(crate) query: &'a CallQuery<'a>,
     pub(crate) before: Option<CallPosition<'a>>,
     pub(crate) limit: usize,
-    /// As for [`Reader::search_page`].
-    pub(crate) max_rows: Option<u64>,
 }
 
 /// Reads memory and databases as one.
@@ -190,7 +190,6 @@ impl Records {
             query,
             before,
             limit,
-            max_rows,
         } = *search;
         let memory = self.plane.calls().of_projects(projects);
         let recent = match table {
@@ -206,7 +205,7 @@ impl Records {
         let mut page = match reader {
             Some(reader) => {
                 let stored = Search::new(table, query, before, limit).skipping(listed);
-                reader.search_page(projects, stored, max_rows).await
+                reader.search_page(projects, stored, Some(MAX_SEARCHED_ROWS)).await
             }
             None => SearchPage::default(),
         };

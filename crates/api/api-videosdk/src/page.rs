@@ -122,7 +122,7 @@ impl Paging {
             total,
         };
         Page {
-            page_info: Some(info),
+            page_info: info,
             data,
         }
     }
@@ -132,9 +132,7 @@ impl Paging {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Page<T> {
-    /// `None` only between nodes.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    page_info: Option<PageInfo>,
+    page_info: PageInfo,
     data: Vec<T>,
 }
 
@@ -145,16 +143,6 @@ struct PageInfo {
     per_page: usize,
     last_page: usize,
     total: usize,
-}
-
-impl<T> Page<T> {
-    /// All items of this node, for a node with 0.2.0, which merges the lists and selects the page.
-    pub(super) fn whole(data: Vec<T>) -> Self {
-        Self {
-            page_info: None,
-            data,
-        }
-    }
 }
 
 // Not derived, because the pages of all types would then share one name.
@@ -196,13 +184,13 @@ mod tests {
             let page = Query::read(query).page().expect("a page");
             let page = page.select(0..25, |number| number);
             assert_eq!(page.data, data, "{query}");
-            let info = page.page_info.expect("its position");
+            let info = page.page_info;
             assert_eq!(info.last_page, last);
             assert_eq!(info.total, 25);
         }
         let first = Query::read("").page().expect("a page");
         let empty = first.select(0..0, |number| number);
-        assert_eq!(empty.page_info.expect("its position").last_page, 1);
+        assert_eq!(empty.page_info.last_page, 1);
         for wrong in ["page=0", "page=x", "perPage=1001", "perPage=-1"] {
             assert!(Query::read(wrong).page().is_err(), "{wrong}");
         }

@@ -9,8 +9,7 @@ use std::ops::Bound::{Included, Unbounded};
 
 use tandem_model::CallbackUrl;
 
-/// The most bytes that the URLs of one script repeat of each other before they are abbreviated. Release 0.3.0 reads only whole
-/// URLs, and usual documents stay far below this.
+/// The most bytes that the URLs of one script repeat of each other before they are abbreviated. Usual documents stay far below this.
 const MAX_REPEATED_LEN: usize = 16 << 10;
 /// URLs are compared in blocks of this many bytes, which is much faster than byte by byte.
 const BLOCK_LEN: usize = 64;

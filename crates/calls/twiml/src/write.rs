@@ -27,7 +27,7 @@ pub fn write(verbs: &[Verb]) -> String {
 /// The document from which [`parse_saved`](crate::parse_saved) reads these verbs again.
 ///
 /// It equals that of [`write()`], unless its URLs repeat more than 16 KiB of each other. The verbs from there on have abbreviated
-/// URLs. Release 0.3.0 skips those verbs, and hangs up in their place.
+/// URLs.
 #[must_use]
 pub fn write_saved(verbs: &[Verb]) -> String {
     write_with(verbs, UrlTable::new())
@@ -69,7 +69,6 @@ fn write_with(verbs: &[Verb], mut urls: UrlTable) -> String {
         content += &Tag::new("Abbreviated")
             .with_entries(&urls)
             .around(&abbreviated);
-        content += &Tag::new("Hangup").empty();
     }
     Tag::new("Response").around(&content)
 }

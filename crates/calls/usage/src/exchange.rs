@@ -161,7 +161,7 @@ impl Usage {
                 && let Some((heartbeat, age)) = self.nodes.heartbeat_of(node)
                 && age < HEARTBEAT_EXPIRY
             {
-                topology.add(node, heartbeat.incarnation, heartbeat.collects_usage);
+                topology.add(node, heartbeat.incarnation);
             }
         }
         topology

@@ -43,13 +43,9 @@ impl Usage {
     ///
     /// Returns the members that are down, or have not answered within 0.5 s. Their last known counts apply.
     pub async fn refresh(&self) -> Vec<NodeId> {
-        let topology = self.topology();
-        let mut peers = topology.peers().clone();
-        // A reachable node of release 0.3.0 cannot be asked, but sends every change by itself.
-        peers.retain(|node, _| !topology.is_old(*node));
-        let answered = self.fetch(peers).await;
+        let answered = self.fetch(self.topology().peers().clone()).await;
         let mut missing = self.nodes.peers().others();
-        missing.retain(|node| !answered.contains(node) && !topology.is_old(*node));
+        missing.retain(|node| !answered.contains(node));
         missing
     }
 

@@ -35,8 +35,6 @@ pub(crate) struct Topology {
     own: NodeId,
     voters: BTreeSet<NodeId>,
     peers: Processes,
-    /// The nodes of release 0.3.0. They need every change, and only from the node that has counted it.
-    old_peers: Vec<NodeId>,
 }
 
 impl Topology {
@@ -45,23 +43,15 @@ impl Topology {
             own,
             voters,
             peers: Processes::new(),
-            old_peers: Vec::new(),
         }
     }
 
-    pub(crate) fn add(&mut self, node: NodeId, incarnation: Incarnation, collects_usage: bool) {
+    pub(crate) fn add(&mut self, node: NodeId, incarnation: Incarnation) {
         self.peers.insert(node, incarnation);
-        if !collects_usage {
-            self.old_peers.push(node);
-        }
     }
 
     pub(crate) fn peers(&self) -> &Processes {
         &self.peers
-    }
-
-    pub(crate) fn is_old(&self, node: NodeId) -> bool {
-        self.old_peers.contains(&node)
     }
 
     /// The node that collects this node's counts.
@@ -72,25 +62,9 @@ impl Topology {
             .min_by_key(|node| self.rank(*node))
     }
 
-    /// Whether a node needs those counts of this node that are not broadcast.
-    pub(crate) fn needs_held_counts(&self, node: NodeId) -> bool {
-        self.is_old(node) || self.collector() == Some(node)
-    }
-
     /// Whether all counts of limited owners go to all nodes.
     pub(crate) fn always_broadcasts(&self) -> bool {
-        self.is_mixed() || self.peers.len() <= MAX_BROADCAST_PEERS
-    }
-
-    /// Removes the counts of other nodes if a receiver would ignore their age.
-    pub(crate) fn restrict(&self, report: &mut Report) {
-        if self.is_mixed() {
-            report.counts.retain(|(_, node, _)| *node == self.own);
-        }
-    }
-
-    fn is_mixed(&self) -> bool {
-        !self.old_peers.is_empty()
+        self.peers.len() <= MAX_BROADCAST_PEERS
     }
 
     fn is_collector_here(&self) -> bool {
@@ -158,7 +132,6 @@ impl Router {
                 Headroom::Ample if topology.always_broadcasts() => &mut urgent,
                 // No node knows the sum yet, and the limit is not enforced while the counts pass through the collector.
                 Headroom::Ample if was_unlimited => &mut broadcast,
-                Headroom::Unlimited if topology.is_mixed() => &mut urgent,
                 // Not urgent, or the nodes would keep asking each other for as long as the owner has calls.
                 Headroom::Ample | Headroom::Unlimited if is_needed_by_all => &mut broadcast,
                 Headroom::Ample if is_summary_due || self.bypass.is_running() => &mut broadcast,
@@ -183,9 +156,6 @@ impl Router {
             ledger.fill(report, &owner, now);
         }
         let mut reports = vec![urgent, broadcast, collect];
-        for report in &mut reports {
-            topology.restrict(report);
-        }
         reports.retain(|report| !report.is_empty());
         reports
     }

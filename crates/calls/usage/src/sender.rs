@@ -64,7 +64,7 @@ impl Sender {
                 }
             }
             let topology = usage.topology();
-            // A node of release 0.3.0 needs the counts that are held back during its absence, and no report notices that.
+            // A collector needs the counts that are held back during its absence, and no report notices that.
             self.informed.retain(topology.peers());
             let has_new_collector = self.follow_collector(&topology);
             self.send_reports(&topology).await;
@@ -124,7 +124,7 @@ impl Sender {
             .informed
             .lacking(topology.peers().clone())
             .into_iter()
-            .partition(|(node, _)| topology.needs_held_counts(*node));
+            .partition(|(node, _)| topology.collector() == Some(*node));
         let (collectors, others) = join(
             self.send_catch_up(topology, collectors, |_| true),
             self.send_catch_up(topology, others, |count| count.reach == Reach::All),
@@ -158,7 +158,7 @@ impl Sender {
         let limits = self.usage.limits_reader();
         let ledger = self.usage.ledger();
         let now = now_ms();
-        let mut report = ledger.catch_up_report(
+        ledger.catch_up_report(
             |owner, node, count| {
                 let is_missing = if node == own {
                     is_needed(count)
@@ -168,9 +168,7 @@ impl Sender {
                 is_missing || headroom(&ledger, owner, limits(owner), now) == Headroom::Low
             },
             now,
-        );
-        topology.restrict(&mut report);
-        report
+        )
     }
 
     /// Sends all nodes the counts that they may lack, because this node may never come back.
@@ -181,7 +179,6 @@ impl Sender {
             .ledger()
             .catch_up_report(|_, _, count| count.reach != Reach::All, now_ms());
         report.kind = ReportKind::Broadcast;
-        topology.restrict(&mut report);
         if !report.is_empty() {
             self.usage.exchange(report, topology.peers().clone()).await;
         }

@@ -215,7 +215,7 @@ impl Decider {
             };
             return batch.add(proposal, Verdict::Unchanged(unchanged));
         }
-        let record = self.compatible_record(envelope);
+        let record = Record::new(envelope);
         // Before the envelope is applied, so that later decisions do not rest on a rejected one.
         if let Err(reason) = self.check_envelope(&record.bytes) {
             return proposal.answer(Err(Failure::NotApplied(reason)));
@@ -232,19 +232,6 @@ impl Decider {
             self.by_event.insert(event_id.clone(), pending);
         }
         batch.add_written(proposal, envelope, record);
-    }
-
-    /// Leaves out the marks of guarded trunks while a member cannot read them. No client has asked for the marks, so they
-    /// must not keep projects from creating trunks during an upgrade.
-    fn compatible_record(&self, envelope: Envelope) -> Record {
-        let record = Record::new(envelope);
-        match self.check_envelope(&record.bytes) {
-            Err(NotApplied::UpgradeNeeded {
-                field: "OutboundTrunk.is_guarded",
-                ..
-            }) => Record::new(Envelope::clone(record.partial()).with_unguarded_trunks()),
-            Ok(()) | Err(_) => record,
-        }
     }
 
     /// `None` if the envelope stays whole.

@@ -136,9 +136,7 @@ pub(crate) fn check_admissible(
     if !known.is_empty() && !others.any(is_known) {
         return Err(NotAdmitted::OtherLog);
     }
-    let level = description
-        .schema_level
-        .map_or(SchemaLevel::RELEASE_0_2, SchemaLevel::new);
+    let level = SchemaLevel::new(description.schema_level.unwrap_or_default());
     check_release(context, Some(node), level)
 }
 
@@ -154,7 +152,10 @@ pub(crate) fn check_release(
         .nodes()
         .map(|(id, _)| id.node)
         .filter(|member| Some(*member) != node);
-    let needed = context.levels.lowest_reported(others);
+    let needed = context
+        .levels
+        .lowest_reported(others)
+        .max(SchemaLevel::OLDEST_PEER);
     if level < needed {
         return Err(NotAdmitted::OlderRelease {
             level: level.number(),

@@ -1,6 +1,6 @@
 //! Sends gRPC requests to the other members, which are addressed by their node ids.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -25,8 +25,24 @@ pub struct Peers {
 struct Shared {
     own: Sender,
     addresses: Mutex<BTreeMap<NodeId, String>>,
+    outdated: Arc<Outdated>,
     links: Links,
     clock: ClockCheck,
+}
+
+/// The members whose release is too old for this one.
+#[derive(Default)]
+pub(crate) struct Outdated(Mutex<BTreeSet<NodeId>>);
+
+impl Outdated {
+    pub(crate) fn check(&self, node: NodeId) -> Result<(), String> {
+        if lock(&self.0).contains(&node) {
+            return Err(format!(
+                "node {node} runs a release that is too old for this cluster: upgrade it"
+            ));
+        }
+        Ok(())
+    }
 }
 
 impl Peers {
@@ -39,6 +55,7 @@ impl Peers {
                 node,
             },
             addresses: Mutex::default(),
+            outdated: Arc::default(),
             links: Links::default(),
             clock: ClockCheck::default(),
         };
@@ -105,6 +122,21 @@ impl Peers {
         let members = addresses.keys().copied();
         self.clock()
             .set_members(members.filter(|node| *node != self.own().node));
+    }
+
+    /// Ends or resumes the requests to and from a member. The log goes on, because it has only what every member can read.
+    /// So do heartbeats, which show when the member has been upgraded.
+    pub fn set_outdated(&self, node: NodeId, is_outdated: bool) {
+        let mut outdated = lock(&self.shared.outdated.0);
+        if is_outdated {
+            outdated.insert(node);
+        } else {
+            outdated.remove(&node);
+        }
+    }
+
+    pub(crate) fn outdated(&self) -> Arc<Outdated> {
+        Arc::clone(&self.shared.outdated)
     }
 
     /// The address of a member.
@@ -176,8 +208,11 @@ impl Peers {
     /// The connection to a member, for a stream, which has no time limit. Must be called within the runtime.
     ///
     /// # Errors
-    /// `UNAVAILABLE` if the node is no member, or its address is invalid.
+    /// `UNAVAILABLE` if the node is no member or is outdated, or its address is invalid.
     pub fn channel(&self, node: NodeId) -> Result<PeerChannel, Status> {
+        if self.purpose != Purpose::Heartbeat {
+            self.shared.outdated.check(node).map_err(status::no_channel)?;
+        }
         let address = self
             .address(node)
             .ok_or_else(|| status::no_channel(format!("node {node} is no member")))?;

@@ -17,6 +17,7 @@ use tonic::transport::Server;
 use tonic::{Request, Status};
 use tower::util::{MapRequestLayer, MapResponseLayer};
 
+use crate::peers::Outdated;
 use crate::{MAX_UNSENT_BYTES, Peers, Sender};
 
 /// How long a connection may be quiet before the server pings its client. HTTP/2 pings every connection, also those that
@@ -37,6 +38,10 @@ pub struct PeerServer(FairListener);
 /// Marks a request to a service that nodes use before they are members.
 #[derive(Clone)]
 struct OpenToStrangers;
+
+/// Marks a request to a service that outdated members may still use.
+#[derive(Clone)]
+struct OpenToOutdated;
 
 impl PeerServer {
     /// Binds the port.
@@ -60,10 +65,11 @@ impl PeerServer {
     /// Connections may outlive the server, so services must hold their state as [`upgrade`](crate::upgrade) says.
     pub fn serve(self, peers: &Peers, services: Routes, tasks: &Spawner) {
         let cluster = Arc::clone(&peers.own().cluster);
+        let outdated = peers.outdated();
         let check = (
             MapResponseLayer::new(boxed_body),
             MapRequestLayer::new(mark_open_service),
-            InterceptorLayer::new(move |request| admit(&cluster, request)),
+            InterceptorLayer::new(move |request| admit(&cluster, &outdated, request)),
         );
         let server = Server::builder()
             .http2_keepalive_interval(Some(PING_INTERVAL))
@@ -98,16 +104,20 @@ fn boxed_body(response: http::Response<ResponseBody<Body>>) -> http::Response<Bo
     response.map(Body::new)
 }
 
-/// Marks requests to the services that are open to non-members. `admit` cannot tell them itself, because a tonic
+/// Marks requests to the services that are open to non-members, or to outdated members. `admit` cannot tell them itself, because a tonic
 /// interceptor does not see the path.
 fn mark_open_service(mut request: http::Request<Body>) -> http::Request<Body> {
     if is_open_to_strangers(request.uri().path()) {
         request.extensions_mut().insert(OpenToStrangers);
     }
+    let path = request.uri().path();
+    if path.starts_with("/tandem.raft.v1.") || path.starts_with("/tandem.internal.v1.Nodes/") {
+        request.extensions_mut().insert(OpenToOutdated);
+    }
     request
 }
 
-fn admit(cluster: &str, request: Request<()>) -> Result<Request<()>, Status> {
+fn admit(cluster: &str, outdated: &Outdated, request: Request<()>) -> Result<Request<()>, Status> {
     let is_open = request.extensions().get::<OpenToStrangers>().is_some();
     if is_open && !Sender::is_named_in(request.metadata()) {
         return Ok(request);
@@ -118,6 +128,10 @@ fn admit(cluster: &str, request: Request<()>) -> Result<Request<()>, Status> {
             "this node belongs to cluster {cluster:?}, and the caller to {:?}",
             sender.cluster
         )));
+    }
+    // Not `PERMISSION_DENIED`: a member that has just been upgraded must try again, until its heartbeat has arrived here.
+    if request.extensions().get::<OpenToOutdated>().is_none() {
+        outdated.check(sender.node).map_err(Status::unavailable)?;
     }
     Ok(request)
 }

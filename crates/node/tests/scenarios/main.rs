@@ -41,6 +41,7 @@ mod noise;
 mod numbers;
 mod otlp;
 mod outbound;
+mod outdated;
 mod overload;
 mod panics;
 mod pbx;

@@ -168,11 +168,8 @@ impl Cluster {
 
     /// Like [`Self::restart`], with a command that has its own environment or working directory.
     pub(crate) fn restart_by(&mut self, mut command: Command, node: usize) {
-        let child = command
-            .args(["serve", "--config"])
-            .arg(self.dir.path().join(format!("{node}.toml")))
-            .envs(self.environment.iter().cloned())
-            .stdout(Stdio::null())
+        let child = self
+            .serve(&mut command, node)
             .stderr(node_log(&format!("node {node}")))
             .spawn()
             .expect("the node starts");
@@ -184,6 +181,15 @@ impl Cluster {
         until("a node listens", || {
             std::net::TcpStream::connect(http).is_ok().then_some(())
         });
+    }
+
+    /// Makes a command of the binary run a node.
+    pub(crate) fn serve<'a>(&self, command: &'a mut Command, node: usize) -> &'a mut Command {
+        command
+            .args(["serve", "--config"])
+            .arg(self.dir.path().join(format!("{node}.toml")))
+            .envs(self.environment.iter().cloned())
+            .stdout(Stdio::null())
     }
 
     /// Stops a node with SIGTERM, and waits for its end.

@@ -45,7 +45,7 @@ pub use owner::{StoreNode, StoreOwner};
 pub use period::{InvalidPeriod, Period};
 pub use reader::Reader;
 pub use recordings::{IndexedRecording, RecordingIndex, RecordingSearch};
-pub use replication::{CallFeed, ClusterStats, OLDER_NODE, RecordPeers, Records, RecordsService};
+pub use replication::{CallFeed, ClusterStats, RecordPeers, Records, RecordsService};
 pub use stats::{Dimension, Stats, Sums};
 pub use store::{CallStore, Scope};
 

@@ -5,8 +5,6 @@ use tandem_failover_io::{AudioOutcome, MoveAttempt, MoveObstacle, OfferOutcome};
 use tandem_model::ReasonCode;
 use tandem_wire::admin::MoveCallResponse;
 
-/// The error of release 0.2.0 for a forwarded method that it lacks. It has no code or reason of its own.
-const UNKNOWN_METHOD: &str = "cannot read the method";
 const SEE_STATUS: &str = "`tandem cluster status` shows the gateways and their states";
 
 /// The result for a peer that has accepted the re-INVITE of the gateway `to`.
@@ -61,13 +59,6 @@ pub(super) fn moved(audio: AudioOutcome, to: u64) -> MoveCallResponse {
                 reason.map_or("unknown reason", ReasonCode::code)
             ),
             "`tandem call trace` shows whether the move ended the call. If it did not, try another call.",
-        ),
-        AudioOutcome::Unsupported => accepted(
-            "unknown",
-            format!(
-                "The call moved to node {to}, which runs release 0.2.0 and does not check the audio."
-            ),
-            "Upgrade that node, or move the call to another gateway.",
         ),
         AudioOutcome::Unknown => accepted(
             "unknown",
@@ -195,13 +186,6 @@ pub(super) fn same_gateway(node: u64) -> ApiError {
 
 /// Converts the error of a request to the call's gateway.
 pub(super) fn forwarding_error(error: ApiError, gateway: u64) -> ApiError {
-    if error.message.contains(UNKNOWN_METHOD) {
-        return cannot_move(
-            "upgrade-needed",
-            &format!("its gateway, node {gateway}, runs a release that cannot move single calls"),
-            "upgrade that node, or try a call at another gateway",
-        );
-    }
     if !error.meta.contains_key("applied") {
         return error;
     }

@@ -21,7 +21,6 @@ use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::projects::{admit, read_scope};
 use tandem_api_base::{ApiError, Handles, Outcome, method_table};
-use tandem_api_calls::call_to_wire::upgraded;
 use tandem_api_calls::hidden_numbers::as_seen_by;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, Erasure, ProjectScope};
@@ -133,7 +132,7 @@ impl Subscription {
             event.call = event
                 .call
                 .take()
-                .map(|call| as_seen_by(&self.caller, upgraded(call)));
+                .map(|call| as_seen_by(&self.caller, call));
         }
         Ok(response)
     }

@@ -209,25 +209,6 @@ impl Commands {
         Err(ApiError::not_applied("another node leads"))
     }
 
-    /// Keeps a request from a leader that would ignore `new_field`. This is for new fields of requests that are stored in
-    /// older fields of events, where the check of the events cannot see them.
-    ///
-    /// # Errors
-    /// `failed_precondition` if there is such a field, and the leader runs an earlier release.
-    pub fn check_leader_reads(
-        &self,
-        context: &Context,
-        new_field: Option<&'static str>,
-    ) -> Result<(), ApiError> {
-        if context.is_trial
-            && let Some(field) = new_field
-            && let Some(node) = self.plane.older_leader()
-        {
-            return Err(ExecuteError::NotApplied(NotApplied::UpgradeNeeded { node, field }).into());
-        }
-        Ok(())
-    }
-
     /// Waits until this node has applied the revision that the request names.
     ///
     /// # Errors

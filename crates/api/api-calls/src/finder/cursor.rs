@@ -1,6 +1,4 @@
 //! The page tokens of a list of calls: those for clients, and those that nodes send each other.
-//!
-//! All have the keys `a` and `r` of release 0.3.0, which ignores the others.
 
 use std::collections::BTreeMap;
 use std::ops::{Index, IndexMut};
@@ -96,10 +94,9 @@ pub(super) struct Cursor {
 pub(super) struct PartRequest {
     #[serde(flatten)]
     pub(super) positions: Positions,
-    /// The number of calls that are wanted. `None` if the requester reads no token in the response, as release 0.3.0 does
-    /// not. It would take a short part for the end of the list.
+    /// The number of calls that are wanted.
     #[serde(rename = "n")]
-    pub(super) counts: Option<PerTable<usize>>,
+    pub(super) counts: PerTable<usize>,
 }
 
 /// Reads any of these tokens. An empty text gives the default.
@@ -112,34 +109,5 @@ pub(super) fn table_of(call: &wire::Call) -> Table {
         Table::Refused
     } else {
         Table::Calls
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-    use tandem_api_base::paging::write_token;
-
-    use super::*;
-
-    #[test]
-    fn tokens_of_release_0_3_0_keep_their_meaning() {
-        let old = json!({"a": [1_800_000_000_000_000_000_u64, "SCL_1"], "r": null});
-        let request: PartRequest = read(&write_token(&old)).unwrap();
-        assert!(request.counts.is_none());
-
-        let cursor: Cursor = read(&write_token(&old)).unwrap();
-        assert_eq!(serde_json::to_value(cursor).unwrap(), old);
-    }
-
-    #[test]
-    fn token_of_a_client_asks_for_no_short_part() {
-        // A node with release 0.3.0 passes it on to the others.
-        let cursor = Cursor {
-            shares: BTreeMap::from([(2, (1_000, 0))]),
-            ..Cursor::default()
-        };
-        let request: PartRequest = read(&write_token(&cursor)).unwrap();
-        assert!(request.counts.is_none());
     }
 }

@@ -21,14 +21,14 @@ use tandem_api_base::projects::read_scope;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallQuery, CallState, Direction};
-use tandem_call_store::{OLDER_NODE, StoredCall, Table};
+use tandem_call_store::{StoredCall, Table};
 use tandem_model::{PhoneNumber, ProjectScope, ReasonCode};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
 use super::cursor::{self, Cursor, PartRequest, Position, Positions, table_of};
 use super::merge::{Merge, Order};
-use crate::call_to_wire::{time, upgraded};
+use crate::call_to_wire::time;
 use crate::call_view::{CallView, listed};
 use crate::hidden_numbers::hides_numbers;
 use crate::records::{TableSearch, eviction_loss};
@@ -41,8 +41,6 @@ const PAGE_SIZE: PageSize = PageSize {
 const MAX_QUICK_PAGE: usize = 500;
 /// The most bytes that the tag and the length of a call add to a page.
 const CALL_OVERHEAD: usize = 6;
-/// The most rows that a database reads for one part of a page, in each stage of its search.
-const MAX_SEARCHED_ROWS: u64 = 20_000;
 /// A request that has taken this long asks no node again, and returns a token.
 const SEARCH_TIME: Duration = Duration::from_secs(3);
 
@@ -81,179 +79,8 @@ impl CallFinder {
         let mut start: Cursor = cursor::read(&request.page_token)?;
         let mut scanned = 0;
         loop {
-            // One more shows whether a further page exists. The batches grow while the filter passes few calls.
-            let limit = wanted
-                .saturating_add(scanned + 1)
-                .clamp(MIN_BATCH, MAX_BATCH);
-            let mut passed = start.positions.clone();
-            // Strictly by time, without the quota for refused calls. Numbered pages need the same order for every limit.
-            let (merge, answer) = self.gather(&listing, start, limit, Order::ByTime).await?;
-            let batch = merge.into_page();
-            let warning =
-                |problem: &String| format!("partial answer: {}", problem.escape_default());
-            scan.warnings.extend(answer.problems.iter().map(warning));
-            scanned += batch.calls.len();
-            for call in batch.calls.into_iter().map(CallView) {
-                let passes = filter(&call);
-                if passes && scan.calls.len() == wanted {
-                    scan.next_token = Some(write_token(&passed));
-                    return Ok(scan);
-                }
-                passed[table_of(&call)] = Some(Position::from_call(&call));
-                scan.calls.extend(passes.then_some(call));
-            }
-            let Some(next) = batch.next else {
-                return Ok(scan);
-            };
-            if scanned >= MAX_SCANNED || listing.is_late() {
-                scan.next_token = Some(write_token(&next.positions));
-                return Ok(scan);
-            }
-            start = next;
-        }
-    }
-
-    /// `ListCalls`: one page of the calls of all nodes that answer, the latest first. A page that is short or empty has a
-    /// token too, unless it is the last.
-    ///
-    /// # Errors
-    /// `invalid_argument` for a wrong filter or page token.
-    pub async fn list(
-        &self,
-        context: &Context,
-        request: wire::ListCallsRequest,
-    ) -> Outcome<wire::ListCallsResponse> {
-        let listing = Listing::new(context, &request)?;
-        // Only the asking node cuts the page, after it has merged the calls of all nodes.
-        if context.is_forwarded {
-            let part = cursor::read(&request.page_token)?;
-            return Ok(self.own_part(&listing, &part).await.into());
-        }
-        let start = cursor::read(&request.page_token)?;
-        let limit = PAGE_SIZE.of(request.limit);
-        let (mut merge, mut answer) = self
-            .gather(&listing, start, limit, Order::AdmittedFirst)
-            .await?;
-        // Over gRPC a page must also fit into the client's largest message.
-        if let Some(max_len) = context.max_page_len
-            && let Some(longest) = merge.calls().map(wire::Call::encoded_len).max()
-        {
-            merge.shorten(max_len / (longest + CALL_OVERHEAD));
-        }
-        let page = merge.into_page();
-        answer.calls = page.calls;
-        answer.next_page_token = page.next.as_ref().map(write_token).unwrap_or_default();
-        Ok(answer.into())
-    }
-
-    /// Asks the nodes until a page is ready. The response has only the fields that say what is missing.
-    async fn gather(
-        &self,
-        listing: &Listing<'_>,
-        start: Cursor,
-        limit: usize,
-        order: Order,
-    ) -> Result<(Merge, wire::ListCallsResponse), ApiError> {
-        let mut answer = listing.empty_response();
-        let mut nodes = vec![self.plane.node_id()];
-        // Other nodes have only copies of this one's calls.
-        if !listing.context.is_forwarded && listing.request.node_id != self.plane.node_id() {
-            for (node, is_running) in self.forwarder.other_members() {
-                if is_running {
-                    nodes.push(node);
-                } else {
-                    listing.context.missing_nodes.add([node]);
-                    answer.unreachable_nodes += 1;
-                }
-            }
-        }
-        // A busy node needs seconds for a page of an export, which would otherwise go on without its records.
-        let timeout = if listing.has_ended_calls() && limit > MAX_QUICK_PAGE {
-            LONG_WORK_TIMEOUT
-        } else {
-            NODE_TIMEOUT
-        };
-        let mut merge = Merge::new(start, limit, order, nodes.into_iter());
-        loop {
-            let requests = merge.next_round();
-            let mut asked = Vec::new();
-            for (node, request) in &requests {
-                asked.push(self.part(listing, *node, request, timeout));
-            }
-            let parts = join_all(asked).await;
-            for ((node, request), part) in requests.iter().zip(parts) {
-                let Some(part) = part else {
-                    merge.give_up(*node);
-                    answer.unreachable_nodes += 1;
-                    continue;
-                };
-                if answer.all_projects && !part.all_projects {
-                    answer.problems.push(OLDER_NODE.to_owned());
-                }
-                answer.problems.extend(part.problems);
-                let stops = cursor::read(&part.next_page_token)?;
-                merge.add(*node, request, part.calls, stops);
-            }
-            if requests.is_empty() || listing.is_late() {
-                break;
-            }
-        }
-        // Every voter reports a loss.
-        answer.problems.sort();
-        answer.problems.dedup();
-        Ok((merge, answer))
-    }
-
-    /// `None` if the node does not answer.
-    async fn part(
-        &self,
-        listing: &Listing<'_>,
-        node: u64,
-        part: &PartRequest,
-        timeout: Duration,
-    ) -> Option<wire::ListCallsResponse> {
-        if node == self.plane.node_id() {
-            // Boxed, so that the futures for all other nodes stay small.
-            return Some(Box::pin(self.own_part(listing, part)).await);
-        }
-        let counts = part.counts.unwrap_or_default();
-        // Release 0.3.0 sends one call more than this from each table.
-        let limit = counts[Table::Calls].max(counts[Table::Refused]).max(2) - 1;
-        let request = wire::ListCallsRequest {
-            limit: limit as u32,
-            page_token: write_token(part),
-            ..listing.request.clone()
-        };
-        let request = Request::protobuf(listing.context, &request);
-        let reply = self
-            .forwarder
-            .ask_node(node, (ADMIN_SERVICE, "ListCalls"), &request, timeout)
-            .await?;
-        let mut response: wire::ListCallsResponse = reply.read().ok()?;
-        response.calls = response.calls.into_iter().map(upgraded).collect();
-        Some(response)
-    }
-
-    /// The latest calls of each table of this node. They are in no order, and some are there twice.
-    async fn own_part(&self, listing: &Listing<'_>, part: &PartRequest) -> wire::ListCallsResponse {
-        let Listing {
-            context, projects, ..
-        } = *listing;
-        let since = listing.query.since;
-        let mut answer = listing.empty_response();
-        let mut reader = if listing.has_ended_calls() {
-            answer.problems.extend(self.records.losses(since));
-            Some(self.records.reader(context).await)
-        } else {
-            None
-        };
-        let mut stops = Positions::default();
-        for table in Table::ALL {
-            // One more shows whether a further page exists.
-            let limit = match part.counts {
-                Some(counts) => counts[table].min(PAGE_SIZE.max + 1),
-                None => PAGE_SIZE.of(listing.request.limit) + 1,
-            };
+            // A page, and one more call that shows whether a further page exists.
+            let limit = part.counts[table].min(PAGE_SIZE.max + 1);
             if limit == 0 {
                 continue;
             }
@@ -263,7 +90,6 @@ impl CallFinder {
                 query: &listing.query,
                 before: part.positions[table].as_ref().map(Position::borrowed),
                 limit,
-                max_rows: part.counts.is_some().then_some(MAX_SEARCHED_ROWS),
             };
             let found = self.records.search(reader.as_mut(), &search).await;
             let has_reached_oldest = distinct_calls(&found.calls) < limit && found.stop.is_none();

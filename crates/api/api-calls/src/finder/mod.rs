@@ -23,7 +23,7 @@ use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
 pub use self::list::{Scan, is_page_token};
-use crate::call_to_wire::{unknown, upgraded};
+use crate::call_to_wire::unknown;
 use crate::call_view::{CallView, RecordDefects};
 use crate::records::Records;
 
@@ -103,7 +103,6 @@ impl CallFinder {
         replies
             .into_iter()
             .flat_map(Reply::read::<wire::Call>)
-            .map(upgraded)
             .chain(here.clone().unwrap_or_default())
             // A copy may still lack the trace, and then explains less.
             .min_by_key(|call| (RecordDefects::new(call), Reverse(call.cause.len())))
@@ -137,18 +136,12 @@ impl CallFinder {
     /// # Errors
     /// Until then, the error that makes the dispatcher ask the other nodes. Afterwards, as [`Self::find`].
     pub async fn ended(&self, context: &Context, id: &str) -> Result<CallView, ApiError> {
-        let call = if context.has_no_host {
-            Some(self.find(context, id).await?)
-        } else if context.is_forwarded {
-            // A node with 0.2.0 does not look for the record by itself.
-            CallId::try_new(id)
-                .ok()
-                .and_then(|id| self.recent(context, &id))
-        } else {
-            // An ended record proves nothing yet: another node may have taken the call over.
-            None
-        };
-        call.filter(|call| call.state() == CallState::Ended)
+        // An ended record proves nothing before that: another node may have taken the call over.
+        if !context.has_no_host {
+            return Err(unknown());
+        }
+        Some(self.find(context, id).await?)
+            .filter(|call| call.state() == CallState::Ended)
             .ok_or_else(unknown)
     }
 
@@ -166,7 +159,7 @@ impl CallFinder {
     /// A shortcut for bots that poll a live call through any node. It reads no database, and waits for no third node.
     async fn recent_elsewhere(&self, context: &Context, id: &CallId) -> Option<CallView> {
         let mut asked = request_for(context, id);
-        // A node that fails here is asked again if its record is needed. That includes 0.2.0, which lacks this method.
+        // A node that fails here is asked again if its record is needed.
         asked.context.missing_nodes = MissingNodes::default();
         let asking =
             self.forwarder

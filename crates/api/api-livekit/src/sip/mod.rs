@@ -335,8 +335,6 @@ impl SipService {
         if !rule.sip_dispatch_rule_id.is_empty() {
             return Err(ApiError::invalid(texts::RULE_ID_SET));
         }
-        self.commands
-            .check_leader_reads(context, rule.priority.and(Some("priority")))?;
         let spec = self.secrets.reader().dispatch_rule(rule)?;
         let receipt = self
             .commands
@@ -376,8 +374,6 @@ impl SipService {
                         .transpose()?,
                     ..DispatchRuleUpdate::default()
                 };
-                self.commands
-                    .check_leader_reads(context, rule.priority.and(Some("priority")))?;
                 let spec = Box::new(self.secrets.reader().dispatch_rule(rule)?);
                 let replace = Command::ReplaceDispatchRule(id.clone(), spec);
                 replacing(replace, named, |named| {
@@ -385,8 +381,6 @@ impl SipService {
                 })
             }
             Action::Update(update) => {
-                self.commands
-                    .check_leader_reads(context, new_field(&update))?;
                 Command::UpdateDispatchRule(
                     id.clone(),
                     Box::new(self.secrets.reader().rule_update(update)?),
@@ -539,14 +533,3 @@ fn replacing<U: Default + PartialEq>(
     }
 }
 
-/// The first field of an update that release 0.2.0 does not know.
-fn new_field(update: &wire::SipDispatchRuleUpdate) -> Option<&'static str> {
-    [
-        ("update.priority", update.priority.is_some()),
-        ("update.numbers", update.numbers.is_some()),
-        ("update.inbound_numbers", update.inbound_numbers.is_some()),
-        ("update.agents", update.agents.is_some()),
-    ]
-    .into_iter()
-    .find_map(|(name, is_set)| is_set.then_some(name))
-}

@@ -105,9 +105,6 @@ impl Calls {
         let wanted = MIN_COUNTED.max(page.end().saturating_add(1));
         let scan = self.scan(request.context, &filter, wanted).await?;
         let show = |call| Call::new(call, &self.plane);
-        if request.context.is_forwarded {
-            return Ok(Page::whole(scan.calls.iter().map(show).collect()).into());
-        }
         let mut answer = Answer::from(page.select(scan.calls.iter(), show));
         answer.warnings.extend(scan.warnings);
         if scan.next_token.is_some() && scan.calls.len() < wanted {
@@ -122,13 +119,10 @@ impl Calls {
         filter: &CallFilter<'_>,
         wanted: usize,
     ) -> Result<Scan, ApiError> {
-        let mut request = filter.to_request();
+        let request = filter.to_request();
         if filter.session_id.is_some() {
             // Tandem has no sessions, so no call matches one.
             return Ok(Scan::default());
-        } else if context.is_forwarded {
-            // Only 0.2.0 forwards a list, and it would show a call twice if it also got this node's copies.
-            request.node_id = self.plane.node_id();
         } else if let Some(id) = filter.id {
             let calls = match self.finder.find(context, id).await {
                 Err(error) if is_unknown_call(&error) => Vec::new(),

@@ -34,8 +34,6 @@ pub enum AudioOutcome {
     Missing,
     /// The call has ended before there was a verdict. The reason is `None` if it belongs to a later release.
     CallEnded(Option<ReasonCode>),
-    /// The gateway runs release 0.2.0, which does not check the audio.
-    Unsupported,
     /// The gateway has given no verdict in time, or no longer knows the call.
     Unknown,
 }
@@ -126,13 +124,7 @@ pub(super) fn ended_reply(reason: ReasonCode) -> wire::CheckAudioReply {
 
 /// `None` if the gateway must be asked again.
 pub(super) fn verdict(reply: Result<wire::CheckAudioReply, Status>) -> Option<AudioOutcome> {
-    let reply = match reply {
-        Ok(reply) => reply,
-        Err(error) if error.code() == Code::Unimplemented => {
-            return Some(AudioOutcome::Unsupported);
-        }
-        Err(_) => return None,
-    };
+    let reply = reply.ok()?;
     Some(match reply.outcome() {
         wire::AudioOutcome::Awaited => return None,
         wire::AudioOutcome::Arrived => AudioOutcome::Arrived {
@@ -164,12 +156,4 @@ mod tests {
         );
     }
 
-    #[test]
-    fn only_an_earlier_release_is_not_asked_again() {
-        assert_eq!(verdict(Err(Status::unavailable(""))), None);
-        assert_eq!(
-            verdict(Err(Status::unimplemented(""))),
-            Some(AudioOutcome::Unsupported)
-        );
-    }
 }

@@ -117,7 +117,7 @@ fn read(text: &str, reader: &Reader<'_>) -> Result<Document, InvalidTwiml> {
     }
     let mut verbs = Vec::new();
     for element in root.children() {
-        // The `<Hangup>` after this element is only for release 0.3.0.
+        // Release 0.4.0 saves a `<Hangup>` after this element, which is no part of the script.
         if element.is_saved() && element.name() == "Abbreviated" {
             element.read_url_table()?;
             for abbreviated in element.children() {

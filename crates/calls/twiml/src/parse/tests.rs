@@ -163,12 +163,12 @@ fn long_url_is_not_saved_with_each_verb() {
 }
 
 #[test]
-fn former_release_runs_the_verbs_with_whole_urls() {
+fn hangup_after_abbreviated_verbs_is_skipped() {
     let verbs = verbs_of_long_url(&"<Gather/>".repeat(20));
-    // That release skips the element, as this one skips any that it does not know.
-    let saved = write_saved(&verbs).replace("Abbreviated", "Unknown");
+    let saved = write_saved(&verbs).replace("</Abbreviated>", "</Abbreviated><Hangup/>");
 
-    assert!(parse_saved(&saved) == Some([&verbs[..5], &[Verb::Hangup]].concat()));
+    assert!(saved.contains("<Hangup/>"));
+    assert!(parse_saved(&saved) == Some(verbs.clone()));
     assert!(parse_saved(&write(&verbs)) == Some(verbs));
 }
 

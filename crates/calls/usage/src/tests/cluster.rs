@@ -22,8 +22,6 @@ struct Cluster {
     voters: BTreeSet<NodeId>,
     /// A node that seems reachable, and does not answer.
     silent: Option<NodeId>,
-    /// A node of release 0.3.0.
-    old: Option<NodeId>,
     requests: u32,
     now: u64,
 }
@@ -59,7 +57,6 @@ impl Cluster {
             quota,
             voters: BTreeSet::new(),
             silent: None,
-            old: None,
             requests: 0,
             now: NOON,
         }
@@ -127,7 +124,7 @@ impl Cluster {
         let now = self.now;
         let mut topology = Topology::new(node, self.voters.clone());
         for peer in self.ledgers.keys().filter(|peer| **peer != node) {
-            topology.add(*peer, Incarnation(1), Some(*peer) != self.old);
+            topology.add(*peer, Incarnation(1));
         }
         let limits = Some(Limits::new(self.quota));
         let ledger = self.ledgers.get_mut(&node).expect("a node");
@@ -272,16 +269,6 @@ fn collector_passes_counts_on_once() {
     assert_eq!(cluster.calls_known_at(node_of(20)), 10);
     cluster.wait(SUMMARY_DELAY_MS);
     assert_eq!(cluster.requests, 10 + NODES - 1);
-}
-
-#[test]
-fn old_node_is_sent_every_change() {
-    for quota in [Quota::default(), daily(100)] {
-        let mut cluster = Cluster::new(quota);
-        cluster.old = Some(node_of(20));
-        cluster.dial(0..3);
-        assert_eq!(cluster.calls_known_at(node_of(20)), 3);
-    }
 }
 
 #[test]

@@ -170,15 +170,7 @@ fn projects(args: &UsageArgs, client: &Client) -> Result<Vec<Project>, CliError>
 }
 
 fn items(list: &Value) -> Vec<Item> {
-    let mut items: Vec<Item> = serde_json::from_value(list["items"].clone()).unwrap_or_default();
-    for Item { usage, .. } in &mut items {
-        // A node with release 0.2.0 sends only the totals.
-        usage.unclassified.get_or_insert(UsagePart {
-            inbound: usage.inbound,
-            outbound: usage.outbound,
-        });
-    }
-    items
+    serde_json::from_value(list["items"].clone()).unwrap_or_default()
 }
 
 fn render(output: &Output, list: &Value) -> String {

@@ -108,20 +108,6 @@ impl DestinationOptions {
         .find_map(|(kind, target)| Some(RuleDestination::new(kind, target?)))
     }
 
-    /// The destination for `--menu` in a rule without keys. In release 0.3.0, that option was another name of `--twiml`.
-    fn application_of_menu(prompt: &str) -> Result<RuleDestination, CliError> {
-        if ["http://", "https://", "<"]
-            .iter()
-            .any(|start| prompt.starts_with(start))
-        {
-            return Ok(RuleDestination::new(DestinationKind::Twiml, prompt));
-        }
-        Err(CliError::new(
-            "--menu needs a target for at least one key",
-            "add one, such as --key 1=rule:sales",
-        ))
-    }
-
     pub(super) fn forward_trunk(&self) -> Option<&str> {
         self.forward_trunk.as_deref()
     }
@@ -155,11 +141,14 @@ impl DestinationOptions {
                 "add --forward-trunk with a name from `tandem trunk out list`",
             ));
         }
-        let destination = match &self.menu {
-            Some(prompt) if !has_menu_key => Some(Self::application_of_menu(prompt)?),
-            Some(_) | None => self.destination(),
-        };
-        let mut changes = destination
+        if self.menu.is_some() && !has_menu_key {
+            return Err(CliError::new(
+                "--menu needs a target for at least one key",
+                "add one, such as --key 1=rule:sales; for the URL of an application, use --twiml",
+            ));
+        }
+        let mut changes = self
+            .destination()
             .map(|destination| destination.attribute_changes(former))
             .unwrap_or_default();
         if let Some(trunk) = self.forward_trunk.as_deref() {

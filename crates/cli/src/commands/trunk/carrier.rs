@@ -7,7 +7,7 @@ use crate::client::{Client, Connection, methods};
 use crate::output::table::plain;
 use crate::style::Style;
 
-/// The lines below an inbound trunk. `None` if the node cannot tell, as one of release 0.2.0.
+/// The lines below an inbound trunk. `None` if the node cannot tell.
 pub(super) fn instructions(connection: &Connection, trunk: &Value) -> Option<String> {
     let request = GetCarrierSettingsRequest {
         trunk_id: trunk["sip_trunk_id"].as_str()?.to_owned(),

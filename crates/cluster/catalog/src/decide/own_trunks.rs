@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tandem_model::{OutboundTrunk, OwnTrunks};
 
-use crate::{Envelope, Event, ProjectCatalog, Refusal};
+use crate::{Event, ProjectCatalog, Refusal};
 
 /// Sets [`OutboundTrunk::is_guarded`] for each trunk that gets a new destination. Other trunks keep their value.
 ///
@@ -28,17 +28,6 @@ pub(super) fn guard(own: &ProjectCatalog, events: &mut [Event]) -> Result<(), Re
         trunk.is_guarded = unmoved.is_none_or(|stored| stored.is_guarded);
     }
     Ok(())
-}
-
-impl Envelope {
-    /// The same change as release 0.2.0 would record it, which does not know [`OutboundTrunk::is_guarded`].
-    #[must_use]
-    pub fn with_unguarded_trunks(mut self) -> Self {
-        for trunk in self.events.iter_mut().filter_map(written_trunk) {
-            trunk.is_guarded = false;
-        }
-        self
-    }
 }
 
 fn written_trunk(event: &mut Event) -> Option<&mut OutboundTrunk> {

@@ -431,6 +431,12 @@ impl Consensus {
         self.context.levels.set(node, level);
     }
 
+    /// The level that a member has reported last, perhaps to an earlier process of this node.
+    #[must_use]
+    pub fn last_schema_level(&self, node: NodeId) -> Option<SchemaLevel> {
+        self.context.levels.reported(node)
+    }
+
     /// Checks an envelope against the level that a member has reported.
     ///
     /// # Errors

@@ -203,8 +203,7 @@ impl Supervisor {
         }
         let status = self.consensus.status();
         let voters = || status.members.iter().filter(|(_, member)| member.is_voter);
-        // A stalled leader accepts no more changes, so a voter that works soon has them all. That is also the only
-        // evidence about the disk of a voter of release 0.3.0.
+        // A stalled leader accepts no more changes, so a voter that works soon has them all.
         let candidates = answers
             .iter()
             .filter_map(Answer::candidate)

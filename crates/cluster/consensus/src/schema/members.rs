@@ -49,14 +49,17 @@ impl MemberLevels {
             .send_if_modified(|levels| levels.insert(node, level) != Some(level));
     }
 
+    pub(crate) fn reported(&self, node: NodeId) -> Option<SchemaLevel> {
+        self.levels.borrow().get(&node).copied()
+    }
+
     fn of(&self, node: NodeId, joining: &Joining) -> SchemaLevel {
         if node == self.own {
             return SchemaLevel::own();
         }
-        let reported = self.levels.borrow().get(&node).copied();
         // A node may vanish between its admission and its first report, and must not block changes until it is removed.
         let enrolled = || Some(SchemaLevel::new(joining.enrolment(node)?.schema_level));
-        reported.or_else(enrolled).unwrap_or(SchemaLevel::FIRST)
+        self.reported(node).or_else(enrolled).unwrap_or(SchemaLevel::FIRST)
     }
 
     /// The lowest level of this node and of the members that have reported theirs.

@@ -19,8 +19,11 @@ impl SchemaLevel {
     /// The level that every release can read. A member counts with it until it has reported its own.
     pub const FIRST: Self = Self(540);
 
-    /// The level of release 0.2.0, which states it in heartbeats, but not in its description of itself.
-    pub const RELEASE_0_2: Self = Self(574);
+    /// The level of the oldest release that runs in one cluster with this one, which is [`Self::OLDEST_PEER_RELEASE`].
+    pub const OLDEST_PEER: Self = Self(635);
+
+    /// The release before this one.
+    pub const OLDEST_PEER_RELEASE: &str = "0.4.0";
 
     /// A reported level; at least [`Self::FIRST`].
     #[must_use]
@@ -32,6 +35,12 @@ impl SchemaLevel {
     #[must_use]
     pub fn own() -> Self {
         LEDGER.level
+    }
+
+    /// Whether a node of this level is too old to run in one cluster with this release.
+    #[must_use]
+    pub fn is_too_old(self) -> bool {
+        self < Self::OLDEST_PEER
     }
 
     /// The level in reports.

@@ -456,7 +456,7 @@ async fn deltas_wait_for_the_last_member() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn older_release_joins_only_during_an_upgrade() {
+async fn release_before_the_oldest_peer_never_joins() {
     let memory = Memory::default();
     memory.hide_schema_level(3);
     let mut cluster = Cluster::new(Net::Memory(memory)).with_voters(1).await;
@@ -467,7 +467,7 @@ async fn older_release_joins_only_during_an_upgrade() {
         .change(|| leader.add_learner(2, second.clone()))
         .await;
 
-    let old = SchemaLevel::RELEASE_0_2;
+    let old = SchemaLevel::FIRST;
     let cause = NotAdmitted::OlderRelease {
         level: old.number(),
         needed: SchemaLevel::own().number(),
@@ -480,9 +480,7 @@ async fn older_release_joins_only_during_an_upgrade() {
     );
 
     leader.set_schema_level(2, old);
-    assert_eq!(leader.check_release(old), Ok(()));
-    cluster
-        .change(|| leader.add_learner(3, third.clone()))
-        .await;
+    assert!(leader.check_release(old).is_err());
+    assert_eq!(leader.check_release(SchemaLevel::OLDEST_PEER), Ok(()));
     cluster.stop_all().await;
 }

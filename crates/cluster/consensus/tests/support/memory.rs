@@ -15,7 +15,7 @@ pub(crate) struct Memory {
     services: Arc<Mutex<BTreeMap<NodeId, Service>>>,
     /// Blocked links, each in one direction.
     cut: Arc<watch::Sender<BTreeSet<(NodeId, NodeId)>>>,
-    /// The nodes that describe themselves as release 0.2.0 does.
+    /// The nodes that describe themselves without a schema level.
     old: Arc<Mutex<BTreeSet<NodeId>>>,
 }
 

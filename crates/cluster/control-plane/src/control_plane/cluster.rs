@@ -75,6 +75,13 @@ impl ControlPlane {
     pub fn set_schema_level(&self, node: NodeId, level: SchemaLevel) {
         self.consensus().set_schema_level(node, level);
         self.reported_levels().insert(node, level);
+        self.peers().set_outdated(node, level.is_too_old());
+    }
+
+    /// The level that a member has reported last, perhaps to an earlier process of this node.
+    #[must_use]
+    pub fn last_schema_level(&self, node: NodeId) -> Option<SchemaLevel> {
+        self.consensus().last_schema_level(node)
     }
 
     /// Forgets the reports of nodes that are no longer members.

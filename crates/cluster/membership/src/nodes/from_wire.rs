@@ -76,6 +76,7 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
             .filter_map(sip_address)
             .collect(),
     };
+    let schema_level = SchemaLevel::new(heartbeat.schema_level);
     Some(Heartbeat {
         load: Load {
             calls: heartbeat.calls,
@@ -85,20 +86,19 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
         },
         facts,
         held_ips: ips(&heartbeat.held_ips),
-        is_ready: heartbeat.is_ready,
+        is_ready: heartbeat.is_ready && !schema_level.is_too_old(),
         certificate: heartbeat
             .certificate
             .as_ref()
             .and_then(CertificateReport::from_wire),
         is_draining: heartbeat.is_draining,
         is_healthy: heartbeat.is_healthy,
-        collects_usage: heartbeat.collects_usage,
         unreachable_leader: heartbeat.unreachable_leader,
         revision: Revision(heartbeat.revision),
         staleness: heartbeat.staleness_ms.map(Duration::from_millis),
         version: heartbeat.version.clone(),
         incarnation: Incarnation(heartbeat.incarnation),
-        schema_level: SchemaLevel::new(heartbeat.schema_level),
+        schema_level,
         uptime: Duration::from_secs(heartbeat.uptime_s),
         journal_cut: Cut {
             revision: Revision(heartbeat.cut_revision),

@@ -34,14 +34,13 @@ pub struct NodeInfo {
     pub most_calls: u32,
     /// The addresses that may move to the node, as they are on its host.
     pub floating_ips: Vec<IpAddr>,
-    /// Includes the floating addresses, whether or not the node has them now. Empty until the node has bound its ports,
-    /// and for a node of release 0.2.0.
+    /// Includes the floating addresses, whether or not the node has them now. Empty until the node has bound its ports.
     pub sip_addresses: Vec<SipAddress>,
     /// The host name under which carriers reach the node; empty without one.
     pub sip_host: String,
     /// The address in SDP, if it has a setting of its own.
     pub rtp_ip: Option<IpAddr>,
-    /// The UDP ports of RTP, as people write them: `10000-20000`. Empty for a node of release 0.2.0.
+    /// The UDP ports of RTP, as people write them: `10000-20000`.
     pub rtp_ports: String,
 }
 
@@ -110,19 +109,14 @@ pub struct Heartbeat {
     pub facts: NodeInfo,
     /// The node's load.
     pub load: Load,
-    /// The floating addresses that the node has now, each with its private and its public side. Release 0.3.0 sends only
-    /// the private one.
+    /// The floating addresses that the node has now, each with its private and its public side.
     pub held_ips: Vec<IpAddr>,
-    /// Whether the node has caught up with the log and accepts calls.
+    /// Whether the node has caught up with the log and accepts calls. An outdated member never counts as ready.
     pub is_ready: bool,
     /// Whether the node is drained or shutting down.
     pub is_draining: bool,
-    /// Whether the node stores changes promptly, and has the vault key. False for a node of release 0.3.0, which does
-    /// not say.
+    /// Whether the node stores changes promptly, and has the vault key.
     pub is_healthy: bool,
-    /// Whether the node collects and fetches counts of usage. False for a node of release 0.3.0, which must be sent every
-    /// change.
-    pub collects_usage: bool,
     /// The leader, if it does not answer the node.
     pub unreachable_leader: Option<NodeId>,
     /// The last revision that the node has applied.
@@ -214,7 +208,6 @@ pub(super) mod tests {
             is_ready: true,
             is_draining: false,
             is_healthy: true,
-            collects_usage: true,
             unreachable_leader: None,
             revision: Revision(1),
             staleness: None,

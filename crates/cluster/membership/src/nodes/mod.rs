@@ -11,6 +11,7 @@ mod heartbeat;
 mod leader_link;
 mod liveness;
 mod members;
+mod outdated;
 mod prober;
 mod report;
 mod service;
@@ -28,8 +29,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
 use tandem_model::Region;
 use tandem_peers::{Links, Peers};
-use tandem_tasks::Spawner;
-use tandem_tasks::lock;
+use tandem_tasks::{Spawner, lock, take_fail_point};
 use tokio::sync::watch;
 
 pub use backlog::{Backlog, BacklogLimit};
@@ -43,6 +43,7 @@ pub use heartbeat::{
 pub use leader_link::UnreachableLeader;
 pub use liveness::{Incarnation, Liveness, NodeState};
 use members::Members;
+pub use outdated::OutdatedMember;
 use prober::Prober;
 pub use service::NodesService;
 
@@ -81,14 +82,20 @@ pub struct Nodes {
 struct Process {
     incarnation: Incarnation,
     started_at: Instant,
+    schema_level: SchemaLevel,
 }
 
-impl Default for Process {
-    fn default() -> Self {
+impl Process {
+    fn new(node: NodeId) -> Self {
         Self {
             // 0 stands for an unknown incarnation.
             incarnation: Incarnation(rand::random::<u64>().max(1)),
             started_at: Instant::now(),
+            schema_level: if take_fail_point("outdated", node) {
+                SchemaLevel::FIRST
+            } else {
+                SchemaLevel::own()
+            },
         }
     }
 }
@@ -107,7 +114,7 @@ impl Nodes {
     }
 
     fn new(plane: ControlPlane) -> Self {
-        let process = Process::default();
+        let process = Process::new(plane.node_id());
         Self {
             members: Members::new(plane.clone(), process.incarnation),
             plane,
@@ -295,12 +302,11 @@ impl Nodes {
             is_ready: self.has_started(),
             is_draining: self.is_draining(),
             is_healthy: self.is_healthy(),
-            collects_usage: true,
             unreachable_leader: self.missed_leader(),
             revision: self.plane.revision(),
             staleness: self.plane.staleness(),
             incarnation: self.process.incarnation,
-            schema_level: SchemaLevel::own(),
+            schema_level: self.process.schema_level,
             uptime: self.process.started_at.elapsed(),
             journal_cut: self.plane().journal_cut(),
             disk: *lock(&self.disk),

@@ -23,9 +23,9 @@ samples! { s,
         fill!(s, Heartbeat {
             load: fill!(s, Load { calls, most_calls: facts.most_calls, cpu_permille, is_overloaded }),
             facts: facts,
-            schema_level: SchemaLevel::new(s.any()),
+            schema_level: SchemaLevel::new(s.any()).max(SchemaLevel::OLDEST_PEER),
             uptime: Duration::from_secs(s.any()),
-            held_ips, is_ready, is_draining, is_healthy, collects_usage, unreachable_leader, revision, staleness, version,
+            held_ips, is_ready, is_draining, is_healthy, unreachable_leader, revision, staleness, version,
             incarnation, journal_cut, disk, certificate,
         })
     };

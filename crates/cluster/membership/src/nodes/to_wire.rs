@@ -67,7 +67,8 @@ fn report(report: &Report) -> wire::HeartbeatReply {
         certificate: heartbeat.certificate.map(CertificateReport::to_wire),
         is_draining: heartbeat.is_draining,
         is_healthy: heartbeat.is_healthy,
-        collects_usage: heartbeat.collects_usage,
+        // Without it, release 0.4.0 sends this node every change of usage.
+        collects_usage: true,
         unreachable_leader: heartbeat.unreachable_leader,
         revision: heartbeat.revision.0,
         staleness_ms: heartbeat.staleness.map(millis),

@@ -109,9 +109,10 @@ fn options_set_and_remove_a_menu_and_hours() {
         &failure(&user, "rule update front --menu Hello"),
         &["--key"],
     );
-    // As in release 0.3.0.
-    let application = attributes(&user, "rule update front --menu https://a.test/voice");
-    assert_eq!(application["tandem.voice.url"], "https://a.test/voice");
+    assert_has(
+        &failure(&user, "rule update front --menu https://a.test/voice"),
+        &["--twiml"],
+    );
 }
 
 #[test]

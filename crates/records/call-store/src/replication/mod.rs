@@ -38,7 +38,7 @@ use self::repair::Repair;
 use self::replicator::Replicator;
 use self::sender::Sender;
 pub use self::service::RecordsService;
-pub use self::stats::{ClusterStats, OLDER_NODE};
+pub use self::stats::ClusterStats;
 use crate::gaps::{EPOCH, GapCause, GapFiles};
 use crate::local::LocalFile;
 use crate::{CallStore, StoreConfig, StoreNode, StoreOwner};

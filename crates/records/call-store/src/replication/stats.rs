@@ -23,9 +23,6 @@ use crate::{CallStore, Period, Scope, StoreError, database, late_speech};
 /// The least time between two copies of this node's statistics.
 const COPY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The problem of an answer for all projects, if a node has ignored that part of the request.
-pub const OLDER_NODE: &str = "a node with an earlier release has answered only for the default project: finish the upgrade, or ask for one project at a time";
-
 /// The answer of all databases.
 #[derive(Default, Debug)]
 pub struct ClusterStats {
@@ -71,9 +68,6 @@ impl RecordPeers {
         };
         let origins = unanswered_origins(&answers.replies);
         for reply in answers.replies {
-            if request.all_projects && !reply.all_projects {
-                all.problems.push(OLDER_NODE.to_owned());
-            }
             all.rows.extend(reply.rows);
             all.problems.extend(reply.problems);
         }

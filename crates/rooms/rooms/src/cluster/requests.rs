@@ -205,7 +205,7 @@ impl Cluster {
         if query.is_dialling(&participants) {
             return true;
         }
-        // An external server and a node of 0.2.0 cannot search their rooms, but can be asked for one by name.
+        // An external server cannot search its rooms, but can be asked for one by name.
         if let Some(usual) = query.usual_room()
             && query.has_callee(&self.known_participants(&usual, residency).await)
         {

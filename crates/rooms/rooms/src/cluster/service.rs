@@ -25,7 +25,7 @@ use crate::{Data, Key, ParticipantHandle, Rooms};
 
 /// Metadata key of a redirect, with the id of the node to ask instead.
 pub(crate) const ELSEWHERE: &str = "tandem-node";
-/// Metadata key of the response to a packet for everybody, if it is delivered. Release 0.3.0 drops such packets, and never sets it.
+/// Metadata key of the response to a packet for everybody, if it is delivered.
 pub(crate) const DELIVERED: &str = "tandem-delivered";
 
 /// Serves `tandem.internal.v1.Rooms`.

@@ -140,7 +140,6 @@ impl Merge {
                 let start = self.start.positions[table].as_ref();
                 cursors[table].horizon().or(start).cloned()
             });
-            let counts = Some(counts);
             requests.push((*node, PartRequest { positions, counts }));
         }
         requests
@@ -154,7 +153,7 @@ impl Merge {
         calls: Vec<wire::Call>,
         mut stops: Positions,
     ) {
-        let counts = request.counts.unwrap_or_default();
+        let counts = request.counts;
         let mut found = PerTable::<BTreeSet<Position>>::default();
         for call in calls {
             let position = Position::from_call(&call);

@@ -41,7 +41,7 @@ impl Row {
 struct Node {
     /// The earliest first.
     rows: Vec<Row>,
-    /// `None` for release 0.3.0, which sends as many calls of both tables.
+    /// `None` for a search without a bound.
     max_rows: Option<usize>,
 }
 
@@ -49,14 +49,11 @@ impl Node {
     /// Takes the page token of a request, and returns the encoded response.
     fn answer(&self, token: &str) -> Vec<u8> {
         let request: PartRequest = read(token).unwrap();
-        let counts = request.counts.unwrap();
+        let counts = request.counts;
         let mut calls = Vec::new();
         let mut stops = Positions::default();
         for table in Table::ALL {
-            let count = match self.max_rows {
-                Some(_) => counts[table],
-                None => counts[Table::Calls].max(counts[Table::Refused]),
-            };
+            let count = counts[table];
             let before = request.positions[table].as_ref().map(Position::borrowed);
             let end = before.map_or(u64::MAX, |(started, _)| started.unix_nanos);
             let mut ahead = self.rows[..self.rows.partition_point(|row| row.started < end)]

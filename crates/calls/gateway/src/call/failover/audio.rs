@@ -50,8 +50,7 @@ impl PeerMedia {
         let before = match saved.peer_audio() {
             wire::PeerAudio::Absent => PeerAudio::Absent,
             wire::PeerAudio::Paused => PeerAudio::Paused,
-            // A gateway of release 0.2.0 sends on during a hand-over, so its calls need the further offers most. But nothing is
-            // known of their audio, so none of them may be ended for its silence.
+            // Nothing is known of the audio in a journal of release 0.2.0, so its calls must not be ended for their silence.
             wire::PeerAudio::Intermittent | wire::PeerAudio::Unspecified => PeerAudio::Intermittent,
             wire::PeerAudio::Steady => PeerAudio::Steady,
         };

@@ -171,7 +171,6 @@ fn has_other_state(old: &Heartbeat, new: &Heartbeat) -> bool {
         || old.is_ready != new.is_ready
         || old.is_draining != new.is_draining
         || old.is_healthy != new.is_healthy
-        || old.collects_usage != new.collects_usage
         || old.facts != new.facts
         || old.held_ips != new.held_ips
 }

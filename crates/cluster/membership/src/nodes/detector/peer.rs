@@ -56,17 +56,12 @@ impl Peer {
     }
 
     /// Takes a report that another member has passed on. Returns whether the member must be asked itself, because the
-    /// report is incomplete, or suggests that the member has returned or restarted.
+    /// report suggests that the member has returned or restarted.
     pub(super) fn handle_indirect_report(&mut self, report: Arc<Report>, now: Instant) -> bool {
         let incarnation = report.heartbeat.incarnation;
         // The report may be one of an earlier process. Taking its incarnation for the member's would declare the present
         // process ended, and start a take-over of its calls. So only answers set the incarnation.
         if self.knows_other_than(incarnation) {
-            return true;
-        }
-        // A node of release 0.2.0 drops the addresses from the reports that it passes on.
-        let has_addresses = |report: &Report| !report.heartbeat.facts.sip_addresses.is_empty();
-        if self.report().is_some_and(has_addresses) && !has_addresses(&report) {
             return true;
         }
         let has_restarted = self

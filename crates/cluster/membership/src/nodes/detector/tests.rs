@@ -134,26 +134,6 @@ fn holder_of_floating_address_is_known_while_it_runs() {
 }
 
 #[test]
-fn report_relayed_by_old_release_keeps_addresses() {
-    let report = |version| Report {
-        heartbeat: heartbeat(),
-        version,
-        missed: BTreeSet::new(),
-    };
-    let mut complete = report(1);
-    complete.heartbeat.facts.sip_addresses.push(SipAddress {
-        transport: Transport::Udp,
-        address: ([192, 0, 2, 1], 5060).into(),
-        floating_ip: None,
-    });
-    let mut peer = Peer::default();
-    peer.handle_answer(Arc::new(complete.clone()), Instant::now());
-    let must_ask = peer.handle_indirect_report(Arc::new(report(2)), Instant::now());
-    assert!(must_ask);
-    assert_eq!(peer.report(), Some(&complete));
-}
-
-#[test]
 fn failed_zone_is_found_at_once() {
     let mut cluster = settled(60, 1);
     // Ten neighbours in the ring of eu.
