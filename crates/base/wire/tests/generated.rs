@@ -1,11 +1,13 @@
 //! Checks that the generated code matches `proto/`.
 
+mod clients;
 mod copies;
 
 use std::fs;
 use std::path::Path;
 
 use prost::Message as _;
+use prost_reflect::DescriptorPool;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorSet};
 use tandem_test_kit::without_async_trait;
@@ -86,6 +88,15 @@ fn generated_code_is_current() {
         let current = fs::read(dir.path().join(name)).expect("generated");
         if write_if_changed(&root.join("src/generated").join(name), &current) {
             stale.push(name);
+        }
+    }
+    let pool = DescriptorPool::from_file_descriptor_set(descriptors).expect("valid");
+    for (file, code) in [
+        (clients::METHODS_FILE, clients::rust_methods(&pool)),
+        (clients::MESSAGES_FILE, clients::typescript_messages(&pool)),
+    ] {
+        if write_if_changed(&root.join("../../..").join(file), code.as_bytes()) {
+            stale.push(file);
         }
     }
     assert!(

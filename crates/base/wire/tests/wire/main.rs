@@ -4,7 +4,6 @@
 
 mod bounded;
 mod canonical;
-mod console;
 mod json;
 mod request_lists;
 mod well_known;

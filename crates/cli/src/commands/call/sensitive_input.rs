@@ -49,7 +49,7 @@ pub(super) fn run(command: &SensitiveInputCommand, out: &mut dyn Write) -> Resul
     let (text, answer) = match command {
         SensitiveInputCommand::Start { .. } => {
             let input = client.call(
-                &methods::START_SENSITIVE_INPUT,
+                &methods::START_SIP_SENSITIVE_INPUT,
                 &StartSipSensitiveInputRequest { sip_call_id },
             )?;
             (format!("{}\n", input.sensitive_input_id), input.into_json())
@@ -59,12 +59,12 @@ pub(super) fn run(command: &SensitiveInputCommand, out: &mut dyn Write) -> Resul
                 sip_call_id,
                 sensitive_input_id: input.clone(),
             };
-            let response = client.call(&methods::STOP_SENSITIVE_INPUT, &request)?;
+            let response = client.call(&methods::STOP_SIP_SENSITIVE_INPUT, &request)?;
             (format!("stopped {input}\n"), response.into_json())
         }
         SensitiveInputCommand::List { .. } => {
             let list = client.call(
-                &methods::LIST_SENSITIVE_INPUTS,
+                &methods::LIST_SIP_SENSITIVE_INPUTS,
                 &ListSipSensitiveInputsRequest { sip_call_id },
             )?;
             let lines = list
