@@ -4,6 +4,7 @@ mod attributes;
 mod cycles;
 mod licences;
 mod links;
+mod names;
 mod observability;
 mod security;
 mod targets;

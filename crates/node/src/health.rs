@@ -22,7 +22,11 @@ const LOSSES_FILE: &str = "losses.json";
 pub(crate) async fn watch(nodes: &Nodes, data_dir: PathBuf) {
     let file = LossFile::open(data_dir.join(LOSSES_FILE));
     // Apart, so that a stalled disk does not hide that it stops the changes.
-    tokio::join!(watch_writes(nodes), watch_releases(nodes), file.keep_current());
+    tokio::join!(
+        watch_writes(nodes),
+        watch_releases(nodes),
+        file.keep_current()
+    );
 }
 
 /// Saves the losses once more, after the last call has ended.

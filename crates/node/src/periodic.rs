@@ -118,7 +118,7 @@ fn update_rtp_metrics(media: &Media) {
     instruments::rtp_packets("concealed", counters.concealed.load(Ordering::Relaxed));
     instruments::rtp_packets("foreign", counters.foreign.load(Ordering::Relaxed));
     instruments::rtp_packets("after-end", counters.after_end.load(Ordering::Relaxed));
-    for reason in DropReason::ALL {
+    for &reason in DropReason::ALL {
         instruments::rtp_dropped(reason.label(), counters.dropped.count(reason));
     }
     instruments::rtp_engine(
@@ -151,7 +151,7 @@ fn update_trunk_metrics(states: &TrunkStates) {
 
 fn update_turn_metrics(turn: &Turn) {
     instruments::turn_allocations(turn.allocations());
-    for refusal in Refusal::ALL {
+    for &refusal in Refusal::ALL {
         instruments::turn_refused(refusal.label(), turn.refusals(refusal));
     }
 }

@@ -205,7 +205,9 @@ impl Records {
         let mut page = match reader {
             Some(reader) => {
                 let stored = Search::new(table, query, before, limit).skipping(listed);
-                reader.search_page(projects, stored, Some(MAX_SEARCHED_ROWS)).await
+                reader
+                    .search_page(projects, stored, Some(MAX_SEARCHED_ROWS))
+                    .await
             }
             None => SearchPage::default(),
         };

@@ -4,6 +4,7 @@ use std::fmt::Display;
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 use tandem_model::{AllowedAddress, CallerPattern, Headers, PhoneNumber, RuleDirection};
 use utoipa::openapi::RefOr;
 use utoipa::openapi::schema::{Array, Object, Schema, Type};
@@ -13,8 +14,9 @@ use utoipa::{PartialSchema, ToSchema};
 const E164_DIGITS: RangeInclusive<usize> = 2..=15;
 
 /// The direction of calls, as seen from the cluster.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub(crate) enum Direction {
     Inbound,
     Outbound,
@@ -23,10 +25,7 @@ pub(crate) enum Direction {
 impl Direction {
     /// The keyword, for comparisons with query parameters.
     pub(super) fn name(self) -> &'static str {
-        match self {
-            Self::Inbound => "inbound",
-            Self::Outbound => "outbound",
-        }
+        self.into()
     }
 }
 

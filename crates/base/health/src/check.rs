@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use strum::IntoStaticStr;
+
 /// Long enough for three scrapes at Prometheus' usual interval, and yet gone within a minute after planned work.
 const BRIEF: Duration = Duration::from_secs(45);
 /// How long a failure counts if nothing has been tried since. A quiet node must not seem well between two calls.
@@ -12,7 +14,8 @@ const ERROR: Duration = Duration::from_mins(10);
 const LOSS: Duration = Duration::from_mins(30);
 
 /// How urgent a problem is.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Severity {
     /// It can wait for working hours, or it is for a customer to solve.
     Warning,
@@ -24,10 +27,7 @@ impl Severity {
     /// The name in the API, and in the label `severity`.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Warning => "warning",
-            Self::Critical => "critical",
-        }
+        self.into()
     }
 }
 

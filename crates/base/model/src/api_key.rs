@@ -1,3 +1,5 @@
+use strum::IntoStaticStr;
+
 use crate::{ApiKeyId, Role, Sealed, Stamps, Timestamp, UsageLimits};
 
 /// An API key that is stored in the replicated log, not in a node's configuration. Its secret never changes, but may be
@@ -49,7 +51,8 @@ pub struct KeyLimits {
 }
 
 /// Whether an API key can be used.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum KeyState {
     /// Its tokens are accepted.
     Active,
@@ -108,10 +111,6 @@ impl KeyState {
     /// The name in messages.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Active => "active",
-            Self::Expired => "expired",
-            Self::Revoked => "revoked",
-        }
+        self.into()
     }
 }

@@ -1,7 +1,10 @@
 //! The parties that can make a call fail.
 
+use strum::IntoStaticStr;
+
 /// The party responsible for a [`ReasonCode`](crate::ReasonCode). Statistics, metrics, spans and the console judge calls by it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Blame {
     /// No failure: somebody has chosen this end, or the callee is busy or absent.
     Nobody,
@@ -19,12 +22,6 @@ impl Blame {
     /// The stable name in the API.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Nobody => "nobody",
-            Self::Caller => "caller",
-            Self::Carrier => "carrier",
-            Self::Application => "application",
-            Self::Node => "node",
-        }
+        self.into()
     }
 }

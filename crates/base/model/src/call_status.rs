@@ -1,3 +1,5 @@
+use strum::{EnumString, IntoStaticStr};
+
 use crate::{Attributes, Hold, attribute};
 
 /// Whether the audio of its room reaches the phone with these attributes now.
@@ -9,7 +11,8 @@ pub fn is_listening(phone: &Attributes) -> bool {
 }
 
 /// The values of the attribute `sip.callStatus`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum CallStatus {
     /// The INVITE is on its way.
     Dialing,
@@ -28,14 +31,7 @@ impl CallStatus {
     #[must_use]
     pub fn of(attributes: &Attributes) -> Option<Self> {
         let text = &**attributes.get(attribute::CALL_STATUS)?;
-        let all = [
-            Self::Dialing,
-            Self::Ringing,
-            Self::Automation,
-            Self::Active,
-            Self::Hangup,
-        ];
-        all.into_iter().find(|status| status.as_str() == text)
+        text.parse().ok()
     }
 
     /// Whether the call is answered and not about to end.
@@ -47,13 +43,7 @@ impl CallStatus {
     /// The value on the wire.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Dialing => "dialing",
-            Self::Ringing => "ringing",
-            Self::Automation => "automation",
-            Self::Active => "active",
-            Self::Hangup => "hangup",
-        }
+        self.into()
     }
 }
 

@@ -3,6 +3,8 @@
 //! A gateway gives its call a [`ConferenceRole`], and the room writes a [`ConferenceStatus`] to every call that has one. As
 //! attributes, both reach other nodes and outlive a failure without a mechanism of their own.
 
+use strum::{EnumString, IntoStaticStr};
+
 use crate::{Attributes, attribute};
 
 /// The beginning of the name of a conference's room.
@@ -50,7 +52,8 @@ pub struct ConferenceStatus {
 }
 
 /// The state of a call in its conference.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum ConferenceState {
     /// There is no second call yet, or none that starts the conference.
     Waiting,
@@ -74,7 +77,8 @@ pub struct ConferenceEvent {
 }
 
 /// The kinds of [`ConferenceEvent`].
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum ConferenceEventKind {
     /// The conference has started.
     Start,
@@ -196,18 +200,11 @@ impl ConferenceState {
     }
 
     fn as_str(self) -> &'static str {
-        match self {
-            Self::Waiting => "waiting",
-            Self::Started => "started",
-            Self::Ended => "ended",
-            Self::Full => "full",
-        }
+        self.into()
     }
 
     fn parse(text: &str) -> Option<Self> {
-        [Self::Waiting, Self::Started, Self::Ended, Self::Full]
-            .into_iter()
-            .find(|state| state.as_str() == text)
+        text.parse().ok()
     }
 }
 
@@ -230,21 +227,13 @@ impl ConferenceEventKind {
     /// The word in Twilio's attribute `statusCallbackEvent`.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Start => "start",
-            Self::End => "end",
-            Self::Join => "join",
-            Self::Leave => "leave",
-            Self::Beep => "beep",
-        }
+        self.into()
     }
 
     /// Reads [`Self::as_str`].
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
-        [Self::Start, Self::End, Self::Join, Self::Leave, Self::Beep]
-            .into_iter()
-            .find(|kind| kind.as_str() == text)
+        text.parse().ok()
     }
 }
 

@@ -1,12 +1,17 @@
+use strum::IntoStaticStr;
+
 use crate::{Attributes, WaitPolicy, attribute};
 
 /// The side that has put a call on hold. The attributes of the call's participant have this state, so that it reaches
 /// other nodes and survives a failover.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Hold {
     /// The peer accepts no audio (RFC 3264 §8.4). It may send music of its own.
+    #[strum(serialize = "peer")]
     ByPeer,
     /// The peer hears music in place of its room, and nobody hears the peer.
+    #[strum(serialize = "application")]
     ByApplication,
 }
 
@@ -36,9 +41,6 @@ impl Hold {
     /// The name in webhooks and call records.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::ByPeer => "peer",
-            Self::ByApplication => "application",
-        }
+        self.into()
     }
 }

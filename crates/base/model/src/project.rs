@@ -1,5 +1,7 @@
 //! Projects: separate namespaces in one cluster, such as customers, or staging and production.
 
+use strum::{EnumString, IntoStaticStr};
+
 use crate::{ApiKeyId, PhoneNumber, ProjectId, Quota, Residency, SpeechLimits, Stamps, TrunkId};
 
 /// A project other than the default one.
@@ -48,7 +50,8 @@ pub struct ProjectSpec {
 }
 
 /// Whether a project may use trunks of its own, beside those that the operator has lent to it.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum OwnTrunks {
     /// They may lead anywhere but to the operator's carriers, which may trust the cluster's address.
     #[default]
@@ -63,24 +66,19 @@ impl OwnTrunks {
     /// The name in messages.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Allowed => "allowed",
-            Self::Forbidden => "forbidden",
-            Self::OperatorCarriers => "operator-carriers",
-        }
+        self.into()
     }
 
     /// Reads the output of [`Self::name`].
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
-        [Self::Allowed, Self::Forbidden, Self::OperatorCarriers]
-            .into_iter()
-            .find(|value| value.name() == name)
+        name.parse().ok()
     }
 }
 
 /// Whether a project is served.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum ProjectState {
     /// Its calls and requests are accepted.
     #[default]
@@ -95,18 +93,13 @@ impl ProjectState {
     /// The name in messages, which is also Twilio's status of an account.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Active => "active",
-            Self::Suspended => "suspended",
-            Self::Closed => "closed",
-        }
+        self.into()
     }
 
     /// Reads the output of [`Self::name`].
     #[must_use]
     pub fn of_name(name: &str) -> Option<Self> {
-        let all = [Self::Active, Self::Suspended, Self::Closed];
-        all.into_iter().find(|state| state.name() == name)
+        name.parse().ok()
     }
 }
 

@@ -1,13 +1,16 @@
 use std::fmt;
 use std::str::FromStr;
 
+use strum::IntoStaticStr;
+
 /// Begins the name of a person where that of an API key would stand, as in the history. No API key may have it.
 pub const PERSON_PREFIX: &str = "oidc:";
 
 /// The most that an API key or a person may do. Each role includes those before it.
 ///
 /// A role only bounds the grants of a token, and adds none.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Role {
     /// Reads, changes nothing, and sees no secret.
     #[default]
@@ -32,12 +35,7 @@ impl Role {
     /// The name in messages, files and commands.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Viewer => "viewer",
-            Self::Application => "application",
-            Self::Editor => "editor",
-            Self::Admin => "admin",
-        }
+        self.into()
     }
 }
 

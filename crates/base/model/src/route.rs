@@ -1,5 +1,7 @@
 use std::fmt;
 
+use strum::IntoStaticStr;
+
 use crate::{CountryCode, InvalidPlace, Region, Residency, Stamps};
 
 /// An entry of the routing table for countries: the regions that calls to a country leave from.
@@ -23,7 +25,8 @@ pub struct CountryRouteSpec {
 }
 
 /// Decides whether calls may leave from other regions when no gateway of an entry's regions accepts them.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum RoutePolicy {
     /// Tries the regions of the default entry. After the default entry itself, nothing is tried.
     #[default]
@@ -56,10 +59,7 @@ impl RoutePolicy {
     /// The name in the API.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::FallBack => "fall_back",
-            Self::NeverLeave => "never_leave",
-        }
+        self.into()
     }
 }
 

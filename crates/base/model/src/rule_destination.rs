@@ -3,6 +3,8 @@
 
 use std::fmt;
 
+use strum::IntoStaticStr;
+
 use crate::{Attributes, DispatchRuleSpec, Fallback, RoutingPolicy, RuleKind, attribute};
 
 /// Whom the callers of a rule reach, unless its routing callback decides otherwise.
@@ -13,7 +15,8 @@ pub struct RuleDestination {
 }
 
 /// The kinds of [`RuleDestination`], each with the form of its target.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum DestinationKind {
     /// The names of agents, separated by commas.
     Agent,
@@ -39,17 +42,7 @@ impl DestinationKind {
     /// The name in the API and in lists.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Agent => "agent",
-            Self::Bot => "bot",
-            Self::Twiml => "twiml",
-            Self::Phone => "phone",
-            Self::Number => "number",
-            Self::Menu => "menu",
-            Self::Rule => "rule",
-            Self::Room => "room",
-            Self::Rejection => "rejection",
-        }
+        self.into()
     }
 
     /// Whether callers expect that no other caller hears them.

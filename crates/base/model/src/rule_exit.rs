@@ -3,6 +3,8 @@
 
 use std::fmt;
 
+use strum::Display;
+
 use crate::{
     DestinationKind, DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, MenuPolicy,
     RuleAttributes, RuleDestination, RuleKind, Timestamp, attribute,
@@ -12,13 +14,15 @@ use crate::{
 const MAX_TEXT_LEN: usize = 128;
 
 /// Why a call leaves a rule.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]
+#[strum(serialize_all = "kebab-case")]
 pub enum RuleExit {
     /// The rule is outside its opening hours, or is closed by hand.
     Closed,
     /// The rule forwards all its calls.
     Forward,
     /// The caller has pressed this key in the rule's menu.
+    #[strum(to_string = "key-{0}")]
     Key(char),
     /// The caller has pressed no key of the menu.
     Otherwise,
@@ -95,22 +99,6 @@ impl RuleExit {
             Self::Wait => attribute::WAIT_FALLBACK.into(),
             Self::Twiml => attribute::VOICE_TWIML.into(),
         }
-    }
-}
-
-/// The stable code in records and in the API, such as `closed` or `key-1`.
-impl fmt::Display for RuleExit {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(match self {
-            Self::Closed => "closed",
-            Self::Forward => "forward",
-            Self::Key(key) => return write!(formatter, "key-{key}"),
-            Self::Otherwise => "otherwise",
-            Self::Unanswered => "unanswered",
-            Self::Wait => "wait",
-            Self::Callback => "callback",
-            Self::Twiml => "twiml",
-        })
     }
 }
 

@@ -1,11 +1,14 @@
 //! A project's use of the operator's speech recogniser and speech servers, and the limits of that use.
 
+use strum::{EnumString, IntoStaticStr};
+
 use crate::ReasonCode;
 
 const MINUTE_MS: u64 = 60_000;
 
 /// Whether a project may use a server that the operator pays for.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum ServerAccess {
     /// It may, within its daily limit.
     #[default]
@@ -18,18 +21,13 @@ impl ServerAccess {
     /// The name in messages.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Allowed => "allowed",
-            Self::Forbidden => "forbidden",
-        }
+        self.into()
     }
 
     /// Reads the output of [`Self::name`].
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
-        [Self::Allowed, Self::Forbidden]
-            .into_iter()
-            .find(|value| value.name() == name)
+        name.parse().ok()
     }
 }
 

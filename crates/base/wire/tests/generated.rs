@@ -90,7 +90,7 @@ fn generated_code_is_current() {
             stale.push(name);
         }
     }
-    let pool = DescriptorPool::from_file_descriptor_set(descriptors).expect("valid");
+    let pool = DescriptorPool::from_file_descriptor_set(published).expect("valid");
     for (file, code) in [
         (clients::METHODS_FILE, clients::rust_methods(&pool)),
         (clients::MESSAGES_FILE, clients::typescript_messages(&pool)),

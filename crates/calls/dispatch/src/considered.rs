@@ -1,8 +1,7 @@
 //! Lists the *candidates* of a decision for `tandem explain`: the trunks and rules that the matcher has found under the
 //! numbers of a call, each with the reason why it was chosen or not.
 
-use std::fmt;
-
+use strum::Display;
 use tandem_model::{DispatchRuleId, TrunkId};
 
 /// The maximum number of listed candidates, for trunks and for rules; the others are only counted.
@@ -20,7 +19,8 @@ pub struct Considered {
 }
 
 /// The result for one candidate.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Outcome {
     /// The candidate was chosen.
     Chosen,
@@ -34,19 +34,6 @@ pub enum Outcome {
     OtherPin,
     /// The call belongs to no trunk, and this node refuses such calls.
     TrunkRequired,
-}
-
-impl fmt::Display for Outcome {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(match self {
-            Self::Chosen => "chosen",
-            Self::SourceNotAllowed => "source-not-allowed",
-            Self::CallerNotAllowed => "caller-not-allowed",
-            Self::Outranked => "outranked",
-            Self::OtherPin => "other-pin",
-            Self::TrunkRequired => "trunk-required",
-        })
-    }
 }
 
 /// Receives the candidates of a decision, so that one matcher serves the live path and *explain*.

@@ -1,5 +1,6 @@
 //! The state of an account that calls and subscribers read: its registered phones, its calls and its voice messages.
 
+use strum::IntoStaticStr;
 use tandem_model::Timestamp;
 
 use crate::Binding;
@@ -58,7 +59,8 @@ pub enum DialogRole {
 }
 
 /// The states of RFC 4235 §3.7.1 that a busy lamp shows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum DialogState {
     Early,
     Confirmed,
@@ -71,11 +73,7 @@ impl DialogState {
     /// The name in RFC 4235.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Early => "early",
-            Self::Confirmed => "confirmed",
-            Self::Terminated => "terminated",
-        }
+        self.into()
     }
 }
 

@@ -1,5 +1,7 @@
 //! The results of a `<Refer>`, in Twilio's words.
 
+use strum::IntoStaticStr;
+
 /// The statuses that the peer has sent for a REFER.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub struct ReferStatuses {
@@ -10,9 +12,11 @@ pub struct ReferStatuses {
 }
 
 /// How a `<Refer>` has ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum ReferOutcome {
     /// The target has answered.
+    #[strum(serialize = "in-progress")]
     Answered,
     /// The target is busy, or has declined.
     Busy,
@@ -58,12 +62,6 @@ impl ReferOutcome {
     /// The value of Twilio's field `ReferCallStatus`.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Answered => "in-progress",
-            Self::Busy => "busy",
-            Self::NoAnswer => "no-answer",
-            Self::Failed => "failed",
-            Self::Canceled => "canceled",
-        }
+        self.into()
     }
 }

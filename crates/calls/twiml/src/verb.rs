@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use strum::{EnumString, IntoStaticStr};
 use tandem_model::{
     CallId, CallbackUrl, ConferenceEventKind, ConferenceRole, HttpMethod, MachinePolicy,
     PhoneNumber, StatusEvent, StreamSides, StreamSpec, Timestamp,
@@ -187,24 +188,31 @@ pub struct RecordingSpec {
 }
 
 /// Twilio's field `RecordingSource`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "PascalCase")]
 pub enum RecordingSource {
     /// `Record=true` of a new call.
+    #[strum(serialize = "OutboundAPI")]
     OutboundApi,
     /// `POST Calls/{sid}/Recordings.json`.
+    #[strum(serialize = "StartCallRecordingAPI")]
     StartApi,
     /// `<Start><Recording>`.
+    #[strum(serialize = "StartCallRecordingTwiML")]
     StartVerb,
     /// `<Dial record>`.
+    #[strum(serialize = "DialVerb")]
     Dial,
     /// `<Conference record>`.
     Conference,
     /// `<Record>`.
+    #[strum(serialize = "RecordVerb")]
     Record,
 }
 
 /// A step of a recording that a status callback reports.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum RecordingEvent {
     /// It has begun.
     InProgress,
@@ -545,14 +553,7 @@ impl RecordingSource {
     /// Twilio's name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::OutboundApi => "OutboundAPI",
-            Self::StartApi => "StartCallRecordingAPI",
-            Self::StartVerb => "StartCallRecordingTwiML",
-            Self::Dial => "DialVerb",
-            Self::Conference => "Conference",
-            Self::Record => "RecordVerb",
-        }
+        self.into()
     }
 }
 
@@ -560,18 +561,12 @@ impl RecordingEvent {
     /// Twilio's name, which is also the value of `RecordingStatus`.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::InProgress => "in-progress",
-            Self::Completed => "completed",
-            Self::Absent => "absent",
-        }
+        self.into()
     }
 
     /// Reads [`Self::as_str`].
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
-        [Self::InProgress, Self::Completed, Self::Absent]
-            .into_iter()
-            .find(|event| event.as_str() == text)
+        text.parse().ok()
     }
 }

@@ -211,7 +211,10 @@ impl Peers {
     /// `UNAVAILABLE` if the node is no member or is outdated, or its address is invalid.
     pub fn channel(&self, node: NodeId) -> Result<PeerChannel, Status> {
         if self.purpose != Purpose::Heartbeat {
-            self.shared.outdated.check(node).map_err(status::no_channel)?;
+            self.shared
+                .outdated
+                .check(node)
+                .map_err(status::no_channel)?;
         }
         let address = self
             .address(node)

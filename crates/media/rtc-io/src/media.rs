@@ -4,6 +4,7 @@
 
 use rtc::interceptor::{RTCPFeedback, RTPHeaderExtension, StreamInfo};
 use rtc::sdp::extmap::{AUDIO_LEVEL_URI, SDES_MID_URI, SDES_RTP_STREAM_ID_URI, TRANSPORT_CC_URI};
+use strum::IntoStaticStr;
 
 use crate::encoding::{Encoding, PhoneCodecs};
 use crate::lines::{Lines, token};
@@ -15,7 +16,8 @@ const LAYERS: [&str; 3] = ["f", "h", "q"];
 const MAX_LAYERS: usize = 4;
 
 /// Audio or video.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum MediaKind {
     Audio,
     Video,
@@ -86,10 +88,7 @@ pub(crate) struct Media {
 impl MediaKind {
     /// The name in `m=` lines.
     pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Audio => "audio",
-            Self::Video => "video",
-        }
+        self.into()
     }
 
     /// The RTP clock of a packet, in Hz.

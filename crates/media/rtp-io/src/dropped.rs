@@ -1,7 +1,10 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use strum::{IntoStaticStr, VariantArray};
+
 /// Why an RTP packet is not played.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
 pub enum DropReason {
     /// No session description of the peer has arrived yet.
     NotAgreed,
@@ -24,32 +27,12 @@ pub enum DropReason {
 }
 
 impl DropReason {
-    pub const ALL: [Self; 9] = [
-        Self::NotAgreed,
-        Self::Malformed,
-        Self::PayloadType,
-        Self::Unauthenticated,
-        Self::UnprovenSource,
-        Self::ForeignSource,
-        Self::NotReceiving,
-        Self::Late,
-        Self::AfterEnd,
-    ];
+    pub const ALL: &[Self] = Self::VARIANTS;
 
     /// The value of the label `reason` in metrics.
     #[must_use]
     pub fn label(self) -> &'static str {
-        match self {
-            Self::NotAgreed => "not-agreed",
-            Self::Malformed => "malformed",
-            Self::PayloadType => "payload-type",
-            Self::Unauthenticated => "unauthenticated",
-            Self::UnprovenSource => "unproven-source",
-            Self::ForeignSource => "foreign-source",
-            Self::NotReceiving => "not-receiving",
-            Self::Late => "late",
-            Self::AfterEnd => "after-end",
-        }
+        self.into()
     }
 }
 
@@ -76,12 +59,12 @@ mod tests {
     #[test]
     fn every_reason_has_its_own_count_and_label() {
         let dropped = Dropped::default();
-        for (packets, reason) in (1..).zip(DropReason::ALL) {
+        for (packets, &reason) in (1..).zip(DropReason::ALL) {
             dropped.add(reason, packets);
         }
-        let counts = DropReason::ALL.map(|reason| dropped.count(reason));
+        let counts = Vec::from_iter(DropReason::ALL.iter().map(|reason| dropped.count(*reason)));
         assert_eq!(counts, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
-        let mut labels = DropReason::ALL.map(DropReason::label).to_vec();
+        let mut labels = Vec::from_iter(DropReason::ALL.iter().map(|reason| reason.label()));
         labels.sort_unstable();
         labels.dedup();
         assert_eq!(labels.len(), DropReason::ALL.len());

@@ -1,8 +1,11 @@
+use strum::{EnumString, IntoStaticStr};
 /// An audio codec for SIP calls. All but Opus send 64 kbit/s on an RTP clock of 8 kHz, so that one octet is one clock
 /// tick.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "UPPERCASE", ascii_case_insensitive)]
 pub enum Codec {
     /// Opus, one channel of 48 kHz, with a variable bit rate (RFC 7587). Only used where a trunk or rule lists it.
+    #[strum(serialize = "opus")]
     Opus,
     /// G.722, 16 kHz audio; its RTP clock is 8 kHz because of an old mistake (RFC 3551 §4.5.2).
     G722,
@@ -23,12 +26,7 @@ impl Codec {
     /// The name in `rtpmap`.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Opus => "opus",
-            Self::G722 => "G722",
-            Self::Pcmu => "PCMU",
-            Self::Pcma => "PCMA",
-        }
+        self.into()
     }
 
     /// The static payload type (RFC 3551 table 4). Opus has none; 111 is the number that most peers use.
@@ -103,8 +101,6 @@ impl Codec {
     /// Finds a codec by its name, in any case.
     #[must_use]
     pub fn by_name(name: &str) -> Option<Self> {
-        Self::ALL
-            .into_iter()
-            .find(|codec| codec.name().eq_ignore_ascii_case(name))
+        name.parse().ok()
     }
 }

@@ -1,7 +1,10 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use strum::{IntoStaticStr, VariantArray};
+
 /// The reason why a request, a datagram or a connection was refused. Challenges for credentials are not counted.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "snake_case")]
 pub enum Refusal {
     /// A message is malformed or too long, or asks for an unsupported feature.
     BadMessage,
@@ -25,32 +28,12 @@ pub enum Refusal {
 
 impl Refusal {
     /// All reasons, for exporting their counters.
-    pub const ALL: [Self; 9] = [
-        Self::BadMessage,
-        Self::BadCredentials,
-        Self::ForbiddenPeer,
-        Self::ParticipantLimit,
-        Self::AllocationLimit,
-        Self::ConnectionLimit,
-        Self::Handshake,
-        Self::Timeout,
-        Self::QueueFull,
-    ];
+    pub const ALL: &[Self] = Self::VARIANTS;
 
     /// The value of the label in metrics.
     #[must_use]
     pub fn label(self) -> &'static str {
-        match self {
-            Self::BadMessage => "bad_message",
-            Self::BadCredentials => "bad_credentials",
-            Self::ForbiddenPeer => "forbidden_peer",
-            Self::ParticipantLimit => "participant_limit",
-            Self::AllocationLimit => "allocation_limit",
-            Self::ConnectionLimit => "connection_limit",
-            Self::Handshake => "handshake",
-            Self::Timeout => "timeout",
-            Self::QueueFull => "queue_full",
-        }
+        self.into()
     }
 }
 

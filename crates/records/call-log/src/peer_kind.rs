@@ -1,7 +1,10 @@
 //! The kinds of calls that a bill tells apart.
 
+use strum::{EnumString, IntoStaticStr};
+
 /// The other end of an answered call. It is noted at the answer, because a trunk may be gone when the bill is made.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum PeerKind {
     /// A trunk that the operator has lent to the call's project.
     LentCarrier,
@@ -15,18 +18,12 @@ impl PeerKind {
     /// The name in stored records and statistics.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::LentCarrier => "lent-carrier",
-            Self::OwnCarrier => "own-carrier",
-            Self::Extension => "extension",
-        }
+        self.into()
     }
 
     /// Reads the output of [`Self::name`].
     #[must_use]
     pub fn parse(name: &str) -> Option<Self> {
-        [Self::LentCarrier, Self::OwnCarrier, Self::Extension]
-            .into_iter()
-            .find(|kind| kind.name() == name)
+        name.parse().ok()
     }
 }

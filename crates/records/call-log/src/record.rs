@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use strum::IntoStaticStr;
 use tandem_model::{
     AccountId, Blame, CallId, DispatchRuleId, Hold, PhoneNumber, PinInput, ReasonCode, Revision,
     RoomName, Timestamp, TrunkId,
@@ -202,7 +203,8 @@ impl CallRecord {
 }
 
 /// The key exchange of encrypted media. Anybody who could read the keys on the way can decrypt the media.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum KeyExchange {
     /// In the session description (RFC 4568), over TLS.
     Sdes,
@@ -216,16 +218,13 @@ impl KeyExchange {
     /// The name in call records.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Sdes => "sdes",
-            Self::SdesInClear => "sdes-in-clear",
-            Self::Dtls => "dtls",
-        }
+        self.into()
     }
 }
 
 /// Which side began the call.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Direction {
     /// The peer.
     Inbound,
@@ -237,10 +236,7 @@ impl Direction {
     /// The name in call records: `inbound` or `outbound`.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Inbound => "inbound",
-            Self::Outbound => "outbound",
-        }
+        self.into()
     }
 }
 

@@ -7,6 +7,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+use strum::IntoStaticStr;
 use tandem_model::{Timestamp, TrunkId};
 use tandem_tasks::lock;
 
@@ -37,7 +38,8 @@ pub struct TargetState {
 }
 
 /// Whether a target answers.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum TargetHealth {
     /// The target has not been checked yet.
     Unknown,
@@ -63,7 +65,8 @@ pub struct RegistrationState {
 }
 
 /// The stage of a registration.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum RegistrationStage {
     /// The first REGISTER has no result yet.
     Trying,
@@ -82,11 +85,7 @@ impl TargetHealth {
     /// The name in the API and in metrics.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Unknown => "unknown",
-            Self::Up => "up",
-            Self::Down => "down",
-        }
+        self.into()
     }
 }
 
@@ -97,12 +96,7 @@ impl RegistrationStage {
     /// The name in the API and in metrics.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Trying => "trying",
-            Self::Registered => "registered",
-            Self::Failed => "failed",
-            Self::Removing => "removing",
-        }
+        self.into()
     }
 }
 

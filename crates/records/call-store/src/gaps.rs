@@ -7,6 +7,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
+use strum::{EnumString, IntoStaticStr};
 use tandem_health::{Check, Incident};
 use tandem_model::Timestamp;
 use tandem_wire::internal as wire;
@@ -22,7 +23,8 @@ pub(crate) const EPOCH: Timestamp = Timestamp { unix_nanos: 0 };
 pub(crate) const RECORDS_LOST: Incident<'_> = Incident::new(Check::RecordsLost, "");
 
 /// Why calls may be missing.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum GapCause {
     /// The configuration has outlived the records, as after the restore of a backup.
     Restored,
@@ -36,20 +38,12 @@ pub enum GapCause {
 
 impl GapCause {
     fn name(self) -> &'static str {
-        match self {
-            Self::Restored => "restored",
-            Self::Damaged => "damaged",
-            Self::Dropped => "dropped",
-            Self::Unsaved => "unsaved",
-        }
+        self.into()
     }
 
     /// The cause of a later release reads as `Dropped`, so that its gap is still reported.
     fn parse(name: &str) -> Self {
-        [Self::Restored, Self::Damaged, Self::Unsaved]
-            .into_iter()
-            .find(|cause| cause.name() == name)
-            .unwrap_or(Self::Dropped)
+        name.parse().unwrap_or(Self::Dropped)
     }
 }
 

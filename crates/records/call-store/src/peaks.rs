@@ -52,7 +52,8 @@ impl Peaks {
         let mut slots = Vec::with_capacity(Dimension::ALL.len());
         // A live call has no reason yet, and usage has no peaks.
         for dimension in Dimension::ALL
-            .into_iter()
+            .iter()
+            .copied()
             .filter(|one| !matches!(one, Dimension::Reason | Dimension::PeerKind))
         {
             let slot = self.slot_of(dimension, &record);

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use strum::IntoStaticStr;
 use tandem_health::{Check, Incident};
 use tandem_model::Timestamp;
 use tandem_telemetry::instruments;
@@ -17,9 +18,11 @@ use crate::gaps::RECORDS_LOST;
 use crate::outbox::Positions;
 
 /// A file or a server that has records.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub(crate) enum Storage {
     Outbox,
+    #[strum(serialize = "sqlite")]
     Local,
     Postgres,
 }
@@ -27,11 +30,7 @@ pub(crate) enum Storage {
 impl Storage {
     /// The label of metrics.
     fn name(self) -> &'static str {
-        match self {
-            Self::Outbox => "outbox",
-            Self::Local => "sqlite",
-            Self::Postgres => "postgres",
-        }
+        self.into()
     }
 
     fn incident(self) -> Incident<'static> {

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use strum::{EnumString, IntoStaticStr, VariantArray};
 use tandem_call_log::{CallRecord, PeerKind};
 use tandem_model::{
     Blame, Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, SpeechUsage, TrunkId,
@@ -11,7 +12,10 @@ use tandem_model::{
 use tandem_wire::internal as wire;
 
 /// A way to group calls.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr, EnumString, VariantArray,
+)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Dimension {
     /// One group.
     All,
@@ -32,30 +36,12 @@ pub enum Dimension {
 }
 
 impl Dimension {
-    pub(crate) const ALL: [Self; 8] = [
-        Self::All,
-        Self::Trunk,
-        Self::Rule,
-        Self::Country,
-        Self::Region,
-        Self::Reason,
-        Self::Agent,
-        Self::PeerKind,
-    ];
+    pub(crate) const ALL: &[Self] = Self::VARIANTS;
 
     /// The name in requests and in the table `stats`.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::All => "all",
-            Self::Trunk => "trunk",
-            Self::Rule => "rule",
-            Self::Country => "country",
-            Self::Region => "region",
-            Self::Reason => "reason",
-            Self::Agent => "agent",
-            Self::PeerKind => "peer-kind",
-        }
+        self.into()
     }
 
     /// The name under which a project has its statistics, so that no row sums up the calls of two projects.
@@ -67,7 +53,7 @@ impl Dimension {
     /// The dimension with this name.
     #[must_use]
     pub fn of_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|one| one.name() == name)
+        name.parse().ok()
     }
 
     fn key<'a>(self, record: &'a CallRecord, region: &'a str) -> Option<&'a str> {

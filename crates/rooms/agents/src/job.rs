@@ -9,6 +9,7 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use strum::IntoStaticStr;
 use tandem_model::{JobId, ReasonCode, Residency, RoomSid, WorkerId};
 use tandem_room::{
     Assignment, Dispatch, JobKind, JobProgress, JobRecord, ParticipantInfo, RoomInfo, RoomSnapshot,
@@ -114,7 +115,8 @@ pub enum JobState {
 }
 
 /// Why a job has no agent.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum JobError {
     NoWorker,
     /// The free workers, or the agent, are outside the regions that a call in the room never leaves.
@@ -129,6 +131,7 @@ pub enum JobError {
     /// The agent has failed after it placed a call.
     LostAfterDialling,
     /// The worker has reported this error.
+    #[strum(serialize = "failed")]
     Reported(Box<str>),
 }
 
@@ -338,17 +341,7 @@ impl JobError {
     /// A label for metrics.
     #[must_use]
     pub fn label(&self) -> &'static str {
-        match self {
-            Self::NoWorker => "no-worker",
-            Self::OutsideRegions => "outside-regions",
-            Self::Declined => "declined",
-            Self::NoAnswer => "no-answer",
-            Self::NotJoined => "not-joined",
-            Self::WorkerLost => "worker-lost",
-            Self::AgentLost => "agent-lost",
-            Self::LostAfterDialling => "lost-after-dialling",
-            Self::Reported(_) => "failed",
-        }
+        self.into()
     }
 }
 

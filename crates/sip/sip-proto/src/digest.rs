@@ -11,6 +11,7 @@ use md5::Md5;
 use sha2::Sha256;
 use sha2::digest::Output;
 use smallvec::SmallVec;
+use strum::IntoStaticStr;
 
 pub(crate) use client::add_credentials;
 pub use client::{DigestClient, DigestRefusal, Login};
@@ -18,11 +19,13 @@ pub use client::{DigestClient, DigestRefusal, Login};
 use crate::cursor::{Cursor, HeaderError, trim, unquoted};
 
 /// A hash algorithm for digests.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "UPPERCASE")]
 pub enum Algorithm {
     /// Weak, but the only algorithm that most phones support.
     Md5,
     /// RFC 8760.
+    #[strum(serialize = "SHA-256")]
     Sha256,
 }
 
@@ -30,10 +33,7 @@ impl Algorithm {
     /// The name in header fields.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Md5 => "MD5",
-            Self::Sha256 => "SHA-256",
-        }
+        self.into()
     }
 
     /// Parses a name, ignoring case.

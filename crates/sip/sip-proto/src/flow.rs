@@ -1,13 +1,15 @@
 use std::net::SocketAddr;
 
 use bytes::Bytes;
+use strum::IntoStaticStr;
 
 /// The bit that marks [`Flow::connection`] as the id of another node, which relays the messages. The ids of connections
 /// are counted up, and never get this high.
 const RELAYED: u64 = 1 << 63;
 
 /// A transport protocol.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, IntoStaticStr)]
+#[strum(serialize_all = "UPPERCASE")]
 pub enum Transport {
     /// RFC 3261 §18.1.
     Udp,
@@ -25,13 +27,7 @@ impl Transport {
     /// The name in Via.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Udp => "UDP",
-            Self::Tcp => "TCP",
-            Self::Tls => "TLS",
-            Self::Ws => "WS",
-            Self::Wss => "WSS",
-        }
+        self.into()
     }
 
     /// Parses the name in a Via or in a URI's `transport` parameter, ignoring case.

@@ -129,10 +129,7 @@ impl Subscription {
         }
         let mut response = response?;
         for event in &mut response.events {
-            event.call = event
-                .call
-                .take()
-                .map(|call| as_seen_by(&self.caller, call));
+            event.call = event.call.take().map(|call| as_seen_by(&self.caller, call));
         }
         Ok(response)
     }

@@ -380,12 +380,10 @@ impl SipService {
                     Command::UpdateDispatchRule(id.clone(), Box::new(named))
                 })
             }
-            Action::Update(update) => {
-                Command::UpdateDispatchRule(
-                    id.clone(),
-                    Box::new(self.secrets.reader().rule_update(update)?),
-                )
-            }
+            Action::Update(update) => Command::UpdateDispatchRule(
+                id.clone(),
+                Box::new(self.secrets.reader().rule_update(update)?),
+            ),
         };
         let receipt = self.commands.execute(context, command).await?;
         self.rule_answer(&receipt, Some(&id))
@@ -532,4 +530,3 @@ fn replacing<U: Default + PartialEq>(
         Command::All(vec![replace, update(named)])
     }
 }
-

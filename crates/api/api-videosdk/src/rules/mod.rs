@@ -9,6 +9,7 @@ use std::sync::Arc;
 use self::from_wire::{NewRoutingRule, RoutingRuleChange, RuleSettings};
 use self::to_wire::{RoutingRule, RuleFields};
 use serde::{Deserialize, Serialize};
+use strum::IntoStaticStr;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
@@ -167,8 +168,9 @@ impl Rules {
 }
 
 /// All calls of a rule enter one static room, or the name of a dynamic room is made for each call.
-#[derive(Clone, Copy, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Serialize, Deserialize, ToSchema, IntoStaticStr)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 enum RoomType {
     Static,
     Dynamic,
@@ -186,10 +188,7 @@ impl RoomType {
 
     /// The keyword, for comparisons with query parameters.
     fn name(self) -> &'static str {
-        match self {
-            Self::Static => "static",
-            Self::Dynamic => "dynamic",
-        }
+        self.into()
     }
 }
 

@@ -4,6 +4,8 @@
 //! a plan and a national number. The *national prefix* is dialled before a national number inside the country, such as
 //! `0`. An *international prefix* is dialled in place of `+`, such as `00`.
 
+use strum::IntoStaticStr;
+
 use crate::CountryCode;
 
 /// Sorted by calling code, as text.
@@ -17,7 +19,8 @@ const SATELLITE_DIGITS: usize = 8;
 const USUAL_DIGITS: usize = 10;
 
 /// A class of numbers whose calls cost far more than others.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub(super) enum Surcharge {
     PremiumRate,
     Satellite,
@@ -25,10 +28,7 @@ pub(super) enum Surcharge {
 
 impl Surcharge {
     pub(super) fn name(self) -> &'static str {
-        match self {
-            Self::PremiumRate => "premium-rate",
-            Self::Satellite => "satellite",
-        }
+        self.into()
     }
 }
 

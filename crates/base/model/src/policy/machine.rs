@@ -1,6 +1,8 @@
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use strum::{EnumString, IntoStaticStr};
+
 use super::{HttpMethod, InvalidAttribute, callback_url, millis, read_policy, required};
 use crate::{Attributes, CallbackUrl, attribute};
 
@@ -33,7 +35,8 @@ pub struct MachineDetection {
 }
 
 /// The result of machine detection, in the terms of Twilio's field `AnsweredBy`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "snake_case")]
 pub enum AnsweredBy {
     /// Short speech, and then silence.
     Human,
@@ -183,31 +186,13 @@ impl AnsweredBy {
     /// Twilio's name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Human => "human",
-            Self::MachineStart => "machine_start",
-            Self::MachineEndBeep => "machine_end_beep",
-            Self::MachineEndSilence => "machine_end_silence",
-            Self::MachineEndOther => "machine_end_other",
-            Self::Fax => "fax",
-            Self::Unknown => "unknown",
-        }
+        self.into()
     }
 
     /// Reads [`Self::as_str`].
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
-        [
-            Self::Human,
-            Self::MachineStart,
-            Self::MachineEndBeep,
-            Self::MachineEndSilence,
-            Self::MachineEndOther,
-            Self::Fax,
-            Self::Unknown,
-        ]
-        .into_iter()
-        .find(|result| result.as_str() == text)
+        text.parse().ok()
     }
 
     /// Whether it is known that no person has answered.

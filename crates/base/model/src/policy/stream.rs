@@ -1,5 +1,7 @@
 use std::collections::BTreeMap;
 
+use strum::{EnumString, IntoStaticStr};
+
 use super::{InvalidAttribute, http_url, read_policy, required};
 use crate::{Attributes, SocketUrl, WebhookUrl, attribute};
 
@@ -38,7 +40,8 @@ pub enum StreamFormat {
 }
 
 /// The sides of a call that a stream listens to.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum StreamSides {
     /// The speech of the phone.
     Inbound,
@@ -124,22 +127,14 @@ impl StreamSides {
     /// # Errors
     /// A text that tells the user what to write.
     pub fn parse(text: &str) -> Result<Self, String> {
-        match text {
-            "inbound" => Ok(Self::Inbound),
-            "outbound" => Ok(Self::Outbound),
-            "both" => Ok(Self::Both),
-            _ => Err("write inbound, outbound or both".into()),
-        }
+        text.parse()
+            .map_err(|_| "write inbound, outbound or both".into())
     }
 
     /// The text that [`Self::parse`] reads.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Inbound => "inbound",
-            Self::Outbound => "outbound",
-            Self::Both => "both",
-        }
+        self.into()
     }
 }
 

@@ -1,3 +1,5 @@
+use strum::{EnumString, IntoStaticStr};
+
 use super::{InvalidAttribute, callback_url, read_policy, required};
 use crate::{Attributes, CallId, CallbackUrl, TrunkId, attribute};
 
@@ -29,7 +31,8 @@ pub struct VoicePolicy {
 }
 
 /// The method of a request in Twilio's form.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "UPPERCASE", ascii_case_insensitive)]
 pub enum HttpMethod {
     /// The fields are in the query.
     Get,
@@ -39,7 +42,8 @@ pub enum HttpMethod {
 }
 
 /// A step of a call that a status callback reports.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
 pub enum StatusEvent {
     /// The INVITE is sent.
     Initiated,
@@ -113,19 +117,13 @@ impl HttpMethod {
     /// # Errors
     /// A text that tells the user what to write.
     pub fn parse(text: &str) -> Result<Self, String> {
-        [Self::Get, Self::Post]
-            .into_iter()
-            .find(|method| method.as_str().eq_ignore_ascii_case(text))
-            .ok_or_else(|| "write GET or POST".into())
+        text.parse().map_err(|_| "write GET or POST".into())
     }
 
     /// The name in HTTP.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Get => "GET",
-            Self::Post => "POST",
-        }
+        self.into()
     }
 }
 
@@ -135,15 +133,7 @@ impl StatusEvent {
     /// # Errors
     /// A text that tells the user what to write.
     pub fn parse(text: &str) -> Result<Self, String> {
-        [
-            Self::Initiated,
-            Self::Ringing,
-            Self::Answered,
-            Self::Completed,
-        ]
-        .into_iter()
-        .find(|event| event.as_str() == text)
-        .ok_or_else(|| {
+        text.parse().map_err(|_| {
             "write initiated, ringing, answered or completed, separated by commas".into()
         })
     }
@@ -151,12 +141,7 @@ impl StatusEvent {
     /// Twilio's name.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Initiated => "initiated",
-            Self::Ringing => "ringing",
-            Self::Answered => "answered",
-            Self::Completed => "completed",
-        }
+        self.into()
     }
 }
 

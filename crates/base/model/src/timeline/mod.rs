@@ -6,6 +6,8 @@ use std::fmt;
 use std::time::Duration;
 
 pub use self::redaction::Digits;
+use strum::{EnumString, IntoStaticStr};
+
 use crate::{HttpMethod, ReasonCode};
 
 /// The most bytes that are kept of a URL or an explanation.
@@ -42,89 +44,83 @@ pub struct ApplicationStep {
     pub reason: Option<ReasonCode>,
 }
 
-macro_rules! named_enum {
-    ($(#[$doc:meta])* $name:ident { $($(#[$variant_doc:meta])* $variant:ident = $word:literal;)+ }) => {
-        $(#[$doc])*
-        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        pub enum $name { $($(#[$variant_doc])* $variant,)+ }
-
-        impl $name {
-            /// The name in the API and in stored traces.
-            #[must_use]
-            pub fn as_str(self) -> &'static str {
-                match self { $(Self::$variant => $word,)+ }
-            }
-
-            /// `None` for a name of a later release.
-            #[must_use]
-            pub fn parse(name: &str) -> Option<Self> {
-                match name { $($word => Some(Self::$variant),)+ _ => None }
-            }
-        }
-    };
+/// The kind of an [`ApplicationStep`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
+pub enum StepKind {
+    /// A request for TwiML: to the voice URL, an `action`, a `<Redirect>` or a `waitUrl`.
+    VoiceUrl,
+    /// The same request to the fallback URL, after a failure.
+    FallbackUrl,
+    /// A request that reports an event. Its response has no effect.
+    StatusCallback,
+    /// The request that asks how to route the call.
+    RoutingCallback,
+    /// The download of a `<Play>`.
+    AudioFile,
+    /// The handshake of a bot's WebSocket.
+    BotConnect,
+    /// The first invalid message of a bot.
+    BotMessage,
+    /// The end of a bot's WebSocket.
+    BotClose,
+    /// The recognition of one utterance of the caller.
+    Transcription,
+    /// A verb begins.
+    Verb,
+    /// A part of a document has no effect.
+    Skipped,
 }
 
-named_enum! {
-    /// The kind of an [`ApplicationStep`].
-    StepKind {
-        /// A request for TwiML: to the voice URL, an `action`, a `<Redirect>` or a `waitUrl`.
-        VoiceUrl = "voice-url";
-        /// The same request to the fallback URL, after a failure.
-        FallbackUrl = "fallback-url";
-        /// A request that reports an event. Its response has no effect.
-        StatusCallback = "status-callback";
-        /// The request that asks how to route the call.
-        RoutingCallback = "routing-callback";
-        /// The download of a `<Play>`.
-        AudioFile = "audio-file";
-        /// The handshake of a bot's WebSocket.
-        BotConnect = "bot-connect";
-        /// The first invalid message of a bot.
-        BotMessage = "bot-message";
-        /// The end of a bot's WebSocket.
-        BotClose = "bot-close";
-        /// The recognition of one utterance of the caller.
-        Transcription = "transcription";
-        /// A verb begins.
-        Verb = "verb";
-        /// A part of a document has no effect.
-        Skipped = "skipped";
+impl StepKind {
+    /// The name in the API and in stored traces.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 
-named_enum! {
-    /// The way in which an [`ApplicationStep`] has failed.
-    StepError {
-        /// The server's name has no address.
-        Dns = "dns";
-        /// Nothing listens at the server's port.
-        Refused = "refused";
-        /// The network has no route to the server.
-        Unreachable = "unreachable";
-        /// The server's certificate has expired, has another name, or has an unknown issuer.
-        Certificate = "certificate";
-        /// TLS has failed in another way.
-        Tls = "tls";
-        /// The server's address is in a network that is not allowed.
-        Forbidden = "forbidden";
-        /// The server has taken too long.
-        Timeout = "timeout";
-        /// The server has closed the connection too early, or with an error.
-        Closed = "closed";
-        /// The server has broken the rules of HTTP or of WebSockets.
-        Protocol = "protocol";
-        /// The response has the status of a failure.
-        Status = "status";
-        /// The response is longer than allowed, or incomplete.
-        TooLong = "too-long";
-        /// The document, file, message or URL cannot be used.
-        Invalid = "invalid";
-        /// No API key could sign the request.
-        Unsigned = "unsigned";
-        /// A limit of the node was reached.
-        Busy = "busy";
-        /// The call has stopped waiting for the response.
-        Abandoned = "abandoned";
+/// The way in which an [`ApplicationStep`] has failed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr, EnumString)]
+#[strum(serialize_all = "kebab-case")]
+pub enum StepError {
+    /// The server's name has no address.
+    Dns,
+    /// Nothing listens at the server's port.
+    Refused,
+    /// The network has no route to the server.
+    Unreachable,
+    /// The server's certificate has expired, has another name, or has an unknown issuer.
+    Certificate,
+    /// TLS has failed in another way.
+    Tls,
+    /// The server's address is in a network that is not allowed.
+    Forbidden,
+    /// The server has taken too long.
+    Timeout,
+    /// The server has closed the connection too early, or with an error.
+    Closed,
+    /// The server has broken the rules of HTTP or of WebSockets.
+    Protocol,
+    /// The response has the status of a failure.
+    Status,
+    /// The response is longer than allowed, or incomplete.
+    TooLong,
+    /// The document, file, message or URL cannot be used.
+    Invalid,
+    /// No API key could sign the request.
+    Unsigned,
+    /// A limit of the node was reached.
+    Busy,
+    /// The call has stopped waiting for the response.
+    Abandoned,
+}
+
+impl StepError {
+    /// The name in the API and in stored traces.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        self.into()
     }
 }
 

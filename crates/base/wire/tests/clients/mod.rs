@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use heck::{ToShoutySnakeCase as _, ToUpperCamelCase as _};
 use prost_reflect::{DescriptorPool, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor};
 
+use crate::copies;
+
 /// Relative to the repository's root.
 pub(crate) const METHODS_FILE: &str = "crates/cli/src/client/generated/methods.rs";
 pub(crate) const MESSAGES_FILE: &str = "web/src/console/api/generated/messages.ts";
@@ -57,8 +59,17 @@ fn unary_methods(pool: &DescriptorPool) -> Vec<MethodDescriptor> {
     methods
 }
 
+/// Admin's copy of one of LiveKit's messages counts as the original.
+fn package(message: &MessageDescriptor) -> &str {
+    if message.parent_file_descriptor_proto().name() == copies::FILE {
+        "livekit"
+    } else {
+        message.package_name()
+    }
+}
+
 fn rust_type(message: &MessageDescriptor) -> String {
-    let module = match message.package_name() {
+    let module = match package(message) {
         "tandem.admin.v1" => "admin",
         "google.protobuf" => "well_known",
         other => other,
@@ -66,7 +77,7 @@ fn rust_type(message: &MessageDescriptor) -> String {
     format!("wire::{module}::{}", message.name().to_upper_camel_case())
 }
 
-/// By the name of each interface, the full name of its message, and its fields.
+/// By the name of each interface, the package of its message, and its fields.
 #[derive(Default)]
 struct Interfaces(BTreeMap<String, (String, String)>);
 
@@ -82,14 +93,14 @@ impl Interfaces {
         }
         let name = full_name[message.package_name().len()..].replace('.', "");
         if let Some((known, _)) = self.0.get(&name) {
-            assert_eq!(known, full_name, "two messages have the same name");
+            assert_eq!(known, package(message), "two messages are named {name}");
             return name;
         }
         // Entered before its fields, because a message may contain itself.
         self.0
-            .insert(name.clone(), (full_name.to_owned(), String::new()));
+            .insert(name.clone(), (package(message).to_owned(), String::new()));
         let fields = message.fields().map(|field| self.field(&field)).collect();
-        self.0.insert(name.clone(), (full_name.to_owned(), fields));
+        self.0.insert(name.clone(), (package(message).to_owned(), fields));
         name
     }
 

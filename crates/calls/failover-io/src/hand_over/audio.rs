@@ -155,5 +155,4 @@ mod tests {
             Some(AudioOutcome::CallEnded(Some(ReasonCode::CallerHangup)))
         );
     }
-
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use strum::IntoStaticStr;
 use tandem_model::SocketUrl;
 use tandem_ssml::SpokenText;
 
@@ -46,7 +47,8 @@ pub struct Conversation {
 }
 
 /// The kinds of a caller's input that a setting applies to.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub(crate) enum InputKinds {
     /// `none` or `false`.
     None,
@@ -93,12 +95,7 @@ impl InputKinds {
     }
 
     pub(crate) fn as_str(self) -> &'static str {
-        match self {
-            Self::None => "none",
-            Self::Dtmf => "dtmf",
-            Self::Speech => "speech",
-            Self::Any => "any",
-        }
+        self.into()
     }
 
     pub(crate) fn has_dtmf(self) -> bool {

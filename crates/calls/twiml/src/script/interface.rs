@@ -1,6 +1,7 @@
 //! Inputs and outputs of a `Script`, which runs the TwiML verbs of one call. A *stream* carries the call's audio over a
 //! WebSocket to a *bot*.
 
+use strum::IntoStaticStr;
 use tandem_model::{ConferenceEventKind, ConferenceRole, ReasonCode, StreamSpec, Transcript};
 
 use crate::{
@@ -189,7 +190,8 @@ pub enum StreamEnd {
 }
 
 /// How the call of a `<Dial>` has ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum DialOutcome {
     /// The callee has answered, and has hung up.
     Completed,
@@ -255,13 +257,6 @@ impl DialOutcome {
     /// The value of Twilio's field `DialCallStatus`.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Completed => "completed",
-            Self::Busy => "busy",
-            Self::NoAnswer => "no-answer",
-            Self::Failed => "failed",
-            Self::Canceled => "canceled",
-            Self::Answered => "answered",
-        }
+        self.into()
     }
 }

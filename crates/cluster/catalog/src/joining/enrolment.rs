@@ -1,5 +1,6 @@
 //! The record of a node that has joined with a token, or has founded the cluster.
 
+use strum::IntoStaticStr;
 use tandem_model::{JoinTokenId, Region};
 
 use super::secret::SecretSpec;
@@ -40,7 +41,8 @@ impl Enrolment {
 }
 
 /// How far a node has come.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum JoinStage {
     /// It has its certificate, and becomes a member when it runs.
     Admitted,
@@ -56,11 +58,6 @@ impl JoinStage {
     /// The name in the history.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Admitted => "admitted",
-            Self::AwaitsVote => "awaits-vote",
-            Self::Joined => "joined",
-            Self::Absent => "absent",
-        }
+        self.into()
     }
 }

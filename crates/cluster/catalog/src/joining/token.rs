@@ -4,6 +4,7 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use strum::IntoStaticStr;
 use tandem_model::{ApiKeyId, JoinTokenId, Region, Role, Timestamp};
 
 use crate::Refusal;
@@ -28,7 +29,8 @@ impl fmt::Debug for SecretHash {
 }
 
 /// The roles that a token allows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum JoinRole {
     /// Calls and rooms, and never a vote.
     Gateway,
@@ -40,10 +42,7 @@ impl JoinRole {
     /// The name in the API and on the command line.
     #[must_use]
     pub fn name(self) -> &'static str {
-        match self {
-            Self::Gateway => "gateway",
-            Self::Voter => "voter",
-        }
+        self.into()
     }
 }
 

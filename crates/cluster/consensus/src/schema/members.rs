@@ -59,7 +59,9 @@ impl MemberLevels {
         }
         // A node may vanish between its admission and its first report, and must not block changes until it is removed.
         let enrolled = || Some(SchemaLevel::new(joining.enrolment(node)?.schema_level));
-        self.reported(node).or_else(enrolled).unwrap_or(SchemaLevel::FIRST)
+        self.reported(node)
+            .or_else(enrolled)
+            .unwrap_or(SchemaLevel::FIRST)
     }
 
     /// The lowest level of this node and of the members that have reported theirs.

@@ -1,5 +1,7 @@
+use strum::IntoStaticStr;
 /// The direction of media, from our side (RFC 3264 §6.1).
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum Direction {
     /// Both sides send.
     SendRecv,
@@ -33,12 +35,7 @@ impl Direction {
     /// The name of the attribute in SDP.
     #[must_use]
     pub fn as_str(self) -> &'static str {
-        match self {
-            Self::SendRecv => "sendrecv",
-            Self::SendOnly => "sendonly",
-            Self::RecvOnly => "recvonly",
-            Self::Inactive => "inactive",
-        }
+        self.into()
     }
 
     /// Our direction for an attribute in the peer's description.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_model::{ApplicationStep, HttpMethod, ReasonCode, StepError, StepKind};
+use tandem_model::{ApplicationStep, HttpMethod, ReasonCode};
 use tandem_wire::internal as wire;
 
 use super::{status, text};
@@ -26,12 +26,12 @@ pub(super) fn encode(step: &ApplicationStep) -> wire::StoredApplicationStep {
 
 pub(super) fn decode(stored: &wire::StoredApplicationStep) -> Option<ApplicationStep> {
     Some(ApplicationStep {
-        kind: StepKind::parse(&stored.kind)?,
+        kind: stored.kind.parse().ok()?,
         method: HttpMethod::parse(&stored.method).ok(),
         url: stored.url.as_str().into(),
         status: status(stored.status),
         duration: Duration::from_millis(stored.duration_ms.into()),
-        error: StepError::parse(&stored.error),
+        error: stored.error.parse().ok(),
         detail: stored.detail.as_str().into(),
         document: stored.document.as_str().into(),
         document_bytes: stored.document_bytes,

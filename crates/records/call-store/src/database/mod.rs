@@ -24,6 +24,7 @@ mod stats;
 mod sweep_lease;
 mod traces;
 
+use strum::IntoStaticStr;
 use tandem_call_log::CallRecord;
 use tandem_wire::internal as wire;
 
@@ -55,11 +56,13 @@ use crate::{StoreError, codec};
 pub(crate) const MAX_DELETED_ORPHANS: usize = 10_000;
 
 /// A table of records.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Table {
     /// Calls that were admitted.
     Calls,
     /// Calls that were refused at once. Anybody can cause these, so they must not displace the others.
+    #[strum(serialize = "refused_calls")]
     Refused,
 }
 
@@ -68,10 +71,7 @@ impl Table {
     pub const ALL: [Self; 2] = [Self::Calls, Self::Refused];
 
     fn name(self) -> &'static str {
-        match self {
-            Self::Calls => "calls",
-            Self::Refused => "refused_calls",
-        }
+        self.into()
     }
 }
 

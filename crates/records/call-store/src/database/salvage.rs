@@ -64,7 +64,8 @@ fn copy_stats(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), StoreError
     let tomorrow = tandem_telemetry::now().unix_nanos / 1_000_000_000 + DAY_SECONDS;
     let first = tomorrow.saturating_sub(HOURS_KEPT.as_secs() + DAY_SECONDS);
     // Each project has dimensions of its own. If the damage hides their names, the records have those of most projects.
-    let mut dimensions = BTreeSet::from(Dimension::ALL.map(|one| one.name().to_owned()));
+    let mut dimensions =
+        BTreeSet::from_iter(Dimension::ALL.iter().map(|one| one.name().to_owned()));
     dimensions.extend(stats::dimensions(damaged, HOUR).unwrap_or_default());
     dimensions.extend(stats::dimensions(new, HOUR)?);
     for day in (first..tomorrow).step_by(DAY_SECONDS as usize) {

@@ -74,7 +74,7 @@ impl StatsChanges {
             .filter(|(call, _)| is_counted(table, call))
         {
             let minute = round_down(call.record.times.started.unix_nanos, MINUTE * NANOS);
-            for dimension in Dimension::ALL {
+            for &dimension in Dimension::ALL {
                 let group = Group::of(dimension, &call.record, &call.region);
                 totals
                     .entry((group, call.origin, minute))

@@ -5,13 +5,15 @@ mod opus_stream;
 mod wav;
 
 use serde::{Deserialize, Serialize};
+use strum::{EnumString, IntoStaticStr};
 
 use crate::SampleRate;
 use crate::timeline::Frame;
 
 /// The format of an audio file.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, IntoStaticStr, EnumString)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case", ascii_case_insensitive)]
 pub enum Format {
     /// 16-bit PCM.
     Wav,
@@ -35,18 +37,13 @@ impl Format {
     /// The extension of file names, without the dot.
     #[must_use]
     pub fn extension(self) -> &'static str {
-        match self {
-            Self::Wav => "wav",
-            Self::Ogg => "ogg",
-        }
+        self.into()
     }
 
     /// The format with this [`Self::extension`], in any case.
     #[must_use]
     pub fn of_extension(extension: &str) -> Option<Self> {
-        [Self::Wav, Self::Ogg]
-            .into_iter()
-            .find(|format| format.extension().eq_ignore_ascii_case(extension))
+        extension.parse().ok()
     }
 
     pub(crate) fn encoder(self, channels: u8, rate: SampleRate) -> Box<dyn FileEncoder> {
