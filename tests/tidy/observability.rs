@@ -30,22 +30,14 @@ fn words<'a>(text: &'a str, prefix: &str) -> BTreeSet<&'a str> {
 
 /// The series that a node can export. Most appear only after their first event, so the names come from the source.
 fn exported_names() -> BTreeSet<String> {
-    let mut sources = read_all("crates/base/telemetry/src/instruments");
-    sources.push(read("crates/base/telemetry/src/instruments.rs"));
     let mut names = BTreeSet::new();
-    for source in &sources {
-        let constants = source
-            .lines()
-            .filter_map(|line| line.split_once("const ")?.1.split_once(": &str = "));
-        for (constant, value) in constants {
-            let name = value.trim_matches(['"', ';']);
-            // A histogram with labels has a comma after its name.
-            let is_used_before = |next| source.contains(&format!("histogram!({constant}{next}"));
-            if is_used_before(')') || is_used_before(',') {
+    for row in read("crates/base/telemetry/src/instruments/metric.rs").lines() {
+        let mut parts = row.split('"').skip(1);
+        match (parts.next(), parts.next()) {
+            (Some(name), Some(kind)) if kind.contains("Histogram") => {
                 names.extend(["bucket", "sum", "count"].map(|part| format!("{name}_{part}")));
-            } else {
-                names.insert(name.to_owned());
             }
+            (name, _) => names.extend(name.map(str::to_owned)),
         }
     }
     names

@@ -3,27 +3,9 @@
 use std::borrow::Cow;
 use std::time::Instant;
 
-use metrics::{Unit, counter, describe_counter, describe_histogram, histogram};
+use metrics::{counter, histogram};
 
-const REQUESTS: &str = "tandem_api_requests_total";
-pub(super) const DURATION: &str = "tandem_api_request_seconds";
-
-/// From a read in memory to a request that waits until a callee answers.
-pub(super) const DURATION_BUCKETS: [f64; 9] =
-    [0.001, 0.005, 0.025, 0.1, 0.25, 1.0, 5.0, 15.0, 60.0];
-
-pub(super) fn describe() {
-    describe_counter!(
-        REQUESTS,
-        Unit::Count,
-        "API requests of this node's clients. The code is `ok`, that of Twirp's error, or `canceled` after a timeout or a disconnection"
-    );
-    describe_histogram!(
-        DURATION,
-        Unit::Seconds,
-        "Time to serve an API request, including its way to the leader"
-    );
-}
+use super::metric;
 
 /// An API request that is being served. It is recorded when dropped: as `canceled`, unless it was answered.
 pub struct ApiRequest {
@@ -55,8 +37,9 @@ impl Drop for ApiRequest {
     fn drop(&mut self) {
         let Self { service, code, .. } = *self;
         let method = std::mem::take(&mut self.method);
-        histogram!(DURATION, "service" => service, "method" => method.clone())
+        histogram!(metric::API_REQUEST_SECONDS, "service" => service, "method" => method.clone())
             .record(self.began.elapsed());
-        counter!(REQUESTS, "service" => service, "method" => method, "code" => code).increment(1);
+        counter!(metric::API_REQUESTS, "service" => service, "method" => method, "code" => code)
+            .increment(1);
     }
 }

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-use metrics::{Unit, counter, describe_counter};
+use metrics::counter;
 use tandem_model::Blame;
 use tandem_tasks::lock;
 
-const CALLS: &str = "tandem_application_calls_total";
+use super::metric;
 
 /// The most pairs of a rule and an application with series of their own, in the order of their first calls.
 const MAX_APPLICATIONS: usize = 500;
@@ -44,18 +44,10 @@ impl Labels {
     }
 }
 
-pub(super) fn describe() {
-    describe_counter!(
-        CALLS,
-        Unit::Count,
-        "Ended calls of an application, named by its hosts and agents. The outcome is `failed` if the application is to blame, and else `served`"
-    );
-}
-
 /// Records an ended call that has had an application. `rule` is the id of its dispatch rule, or empty.
 pub fn application_call(rule: &str, application: &str, blame: Blame) {
     let labels = Labels::new(rule, application).bounded();
-    let calls = |outcome: &'static str| counter!(CALLS, "rule" => labels.rule.clone(), "application" => labels.application.clone(), "outcome" => outcome);
+    let calls = |outcome: &'static str| counter!(metric::APPLICATION_CALLS, "rule" => labels.rule.clone(), "application" => labels.application.clone(), "outcome" => outcome);
     let has_failed = blame == Blame::Application;
     // Both series exist from the first call on, so that a later failure is an increase.
     calls("failed").increment(u64::from(has_failed));

@@ -2,63 +2,9 @@
 
 use std::time::Duration;
 
-use metrics::{Unit, describe_gauge, gauge};
+use metrics::gauge;
 
-const STALENESS: &str = "tandem_staleness_seconds";
-const REVISION_LAG: &str = "tandem_revision_lag";
-const OLDEST_REVISION: &str = "tandem_history_oldest_revision";
-const IS_LEADER: &str = "tandem_is_leader";
-const TERM: &str = "tandem_term";
-const LAG: &str = "tandem_apply_lag_entries";
-const LOG_STOPPED: &str = "tandem_log_stopped";
-const WRITABLE: &str = "tandem_cluster_writable";
-const VOTERS: &str = "tandem_voters";
-const JOURNALS_DIFFERING: &str = "tandem_journals_differing";
-
-pub(super) fn describe() {
-    describe_gauge!(
-        STALENESS,
-        Unit::Seconds,
-        "Age of the oldest change that this node may lack; +Inf before the first contact with a leader"
-    );
-    describe_gauge!(
-        REVISION_LAG,
-        Unit::Count,
-        "Revisions that this node is behind the leader"
-    );
-    describe_gauge!(
-        IS_LEADER,
-        Unit::Count,
-        "1 if this node is the leader, otherwise 0"
-    );
-    describe_gauge!(
-        OLDEST_REVISION,
-        Unit::Count,
-        "Revision up to which this node has compacted its journal; 0 before the first compaction"
-    );
-    describe_gauge!(TERM, Unit::Count, "Raft term of this node");
-    describe_gauge!(
-        LAG,
-        Unit::Count,
-        "Log entries that this node has received and not yet applied"
-    );
-    describe_gauge!(
-        LOG_STOPPED,
-        Unit::Count,
-        "1 if this node's log has stopped and accepts no changes, otherwise 0"
-    );
-    describe_gauge!(
-        WRITABLE,
-        Unit::Count,
-        "1 if the cluster can record changes, as far as this node knows, otherwise 0"
-    );
-    describe_gauge!(VOTERS, Unit::Count, "Members with a vote");
-    describe_gauge!(
-        JOURNALS_DIFFERING,
-        Unit::Count,
-        "Members whose journal differs from the leader's"
-    );
-}
+use super::metric;
 
 /// State of a node in its cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -88,14 +34,14 @@ pub struct ClusterGauges {
 /// Sets the state of this node in its cluster.
 pub fn cluster(gauges: &ClusterGauges) {
     let staleness = gauges.staleness.map(|since| since.as_secs_f64());
-    gauge!(STALENESS).set(staleness.unwrap_or(f64::INFINITY));
-    gauge!(REVISION_LAG).set(gauges.revision_lag as f64);
-    gauge!(OLDEST_REVISION).set(gauges.oldest_revision as f64);
-    gauge!(IS_LEADER).set(f64::from(gauges.is_leader));
-    gauge!(TERM).set(gauges.term as f64);
-    gauge!(LAG).set(gauges.lag as f64);
-    gauge!(LOG_STOPPED).set(f64::from(gauges.has_stopped));
-    gauge!(WRITABLE).set(f64::from(gauges.can_write));
-    gauge!(VOTERS).set(gauges.voters as f64);
-    gauge!(JOURNALS_DIFFERING).set(gauges.differing_journals as f64);
+    gauge!(metric::STALENESS_SECONDS).set(staleness.unwrap_or(f64::INFINITY));
+    gauge!(metric::REVISION_LAG).set(gauges.revision_lag as f64);
+    gauge!(metric::HISTORY_OLDEST_REVISION).set(gauges.oldest_revision as f64);
+    gauge!(metric::IS_LEADER).set(f64::from(gauges.is_leader));
+    gauge!(metric::TERM).set(gauges.term as f64);
+    gauge!(metric::APPLY_LAG_ENTRIES).set(gauges.lag as f64);
+    gauge!(metric::LOG_STOPPED).set(f64::from(gauges.has_stopped));
+    gauge!(metric::CLUSTER_WRITABLE).set(f64::from(gauges.can_write));
+    gauge!(metric::VOTERS).set(gauges.voters as f64);
+    gauge!(metric::JOURNALS_DIFFERING).set(gauges.differing_journals as f64);
 }

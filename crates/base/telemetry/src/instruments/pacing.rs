@@ -1,30 +1,16 @@
 //! Metrics of pacing: outbound calls wait so that a trunk's `calls_per_second` is not exceeded. A *turn* is the
 //! permission to place one call.
 
-use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
+use metrics::{counter, gauge};
 
-const WAITING: &str = "tandem_pacing_waiting_calls";
-const TURNS: &str = "tandem_pacing_turns_total";
-
-pub(super) fn describe() {
-    describe_gauge!(
-        WAITING,
-        Unit::Count,
-        "Calls that were requested at this node, and wait for the rate of their trunk"
-    );
-    describe_counter!(
-        TURNS,
-        Unit::Count,
-        "Calls that have asked for a turn at a trunk with a rate, by outcome"
-    );
-}
+use super::metric;
 
 /// Adds to the number of calls that wait for their turn.
 pub fn pacing_waiting(change: i32) {
-    gauge!(WAITING).increment(change);
+    gauge!(metric::PACING_WAITING_CALLS).increment(change);
 }
 
 /// Counts the end of a wait for a turn: `granted` or `refused`.
 pub fn pacing_turn(outcome: &'static str) {
-    counter!(TURNS, "outcome" => outcome).increment(1);
+    counter!(metric::PACING_TURNS, "outcome" => outcome).increment(1);
 }

@@ -3,11 +3,9 @@
 use std::fmt::Write as _;
 use std::fs;
 
-use metrics::{describe_gauge, gauge};
+use metrics::gauge;
 
-use super::as_f64;
-
-const BUILD: &str = "tandem_build_info";
+use super::{as_f64, metric};
 
 /// The unit of the times in `/proc` (`USER_HZ`), on x86 and ARM.
 const TICKS_PER_SECOND: f64 = 100.0;
@@ -71,9 +69,8 @@ const SERIES: [Series; 7] = [
     },
 ];
 
-pub(super) fn describe() {
-    describe_gauge!(BUILD, "Always 1; its label has the release of this node");
-    gauge!(BUILD, "version" => env!("CARGO_PKG_VERSION")).set(1.0);
+pub(super) fn start_series() {
+    gauge!(metric::BUILD_INFO, "version" => env!("CARGO_PKG_VERSION")).set(1.0);
 }
 
 /// Appends the series in Prometheus' text format. A value that `/proc` does not have is left out.

@@ -6,23 +6,11 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
-use metrics::{
-    Counter, Gauge, Histogram, Unit, counter, describe_counter, describe_gauge, describe_histogram,
-    gauge, histogram,
-};
+use metrics::{Counter, Gauge, Histogram, counter, gauge, histogram};
 use tandem_model::{Blame, TrunkId};
 use tandem_tasks::lock;
 
-const ATTEMPTS: &str = "tandem_call_attempts_total";
-const CONCURRENT: &str = "tandem_calls_concurrent";
-pub(super) const PDD: &str = "tandem_call_pdd_seconds";
-pub(super) const DURATION: &str = "tandem_call_duration_seconds";
-pub(super) const MOS: &str = "tandem_call_trunk_mos";
-
-/// Callers begin to hang up after about 6 s of silence.
-pub(super) const PDD_BUCKETS: [f64; 8] = [0.1, 0.5, 1.0, 2.0, 3.0, 4.0, 6.0, 10.0];
-/// Carriers count calls of up to 6 s as short.
-pub(super) const DURATION_BUCKETS: [f64; 5] = [6.0, 30.0, 120.0, 600.0, 3600.0];
+use super::metric;
 
 /// The number of trunks with series of their own, unless [`limit_trunks`] sets another.
 pub const DEFAULT_MAX_TRUNKS: u16 = 100;
@@ -32,34 +20,6 @@ const OTHER: &str = "other";
 
 static TRUNKS: LazyLock<Trunks> = LazyLock::new(Trunks::default);
 static MAX_TRUNKS: AtomicUsize = AtomicUsize::new(DEFAULT_MAX_TRUNKS as usize);
-
-pub(super) fn describe() {
-    describe_counter!(
-        ATTEMPTS,
-        Unit::Count,
-        "Ended calls of a trunk. The outcome is `answered`, `unanswered` (nobody's failure), `application-failed` (before the answer) or `failed`"
-    );
-    describe_gauge!(
-        CONCURRENT,
-        Unit::Count,
-        "Calls of a trunk in progress, ringing or answered"
-    );
-    describe_histogram!(
-        PDD,
-        Unit::Seconds,
-        "Post-dial delay: time from the INVITE to the first 180 or 183, or else to the answer"
-    );
-    describe_histogram!(
-        DURATION,
-        Unit::Seconds,
-        "Time from the answer of a trunk's call to its end"
-    );
-    describe_histogram!(
-        MOS,
-        Unit::Count,
-        "Estimated quality of the audio from a trunk as mean opinion score, recorded at a call's end"
-    );
-}
 
 /// Sets how many trunks get series of their own, in the order of their first calls.
 pub fn limit_trunks(count: u16) {
@@ -93,16 +53,16 @@ impl TrunkSeries {
 
     /// All series begin at 0, so that a ratio exists before the first failure.
     fn register(trunk: &'static str, direction: &'static str) -> Self {
-        let attempts = |outcome: &'static str| counter!(ATTEMPTS, "trunk" => trunk, "direction" => direction, "outcome" => outcome);
+        let attempts = |outcome: &'static str| counter!(metric::CALL_ATTEMPTS, "trunk" => trunk, "direction" => direction, "outcome" => outcome);
         Self {
             answered: attempts("answered"),
             unanswered: attempts("unanswered"),
             application_failed: attempts("application-failed"),
             failed: attempts("failed"),
-            concurrent: gauge!(CONCURRENT, "trunk" => trunk, "direction" => direction),
-            pdd: histogram!(PDD, "trunk" => trunk, "direction" => direction),
-            duration: histogram!(DURATION, "trunk" => trunk, "direction" => direction),
-            mos: histogram!(MOS, "trunk" => trunk, "direction" => direction),
+            concurrent: gauge!(metric::CALLS_CONCURRENT, "trunk" => trunk, "direction" => direction),
+            pdd: histogram!(metric::CALL_PDD_SECONDS, "trunk" => trunk, "direction" => direction),
+            duration: histogram!(metric::CALL_DURATION_SECONDS, "trunk" => trunk, "direction" => direction),
+            mos: histogram!(metric::CALL_TRUNK_MOS, "trunk" => trunk, "direction" => direction),
         }
     }
 

@@ -2,34 +2,9 @@
 
 use std::time::Duration;
 
-use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
+use metrics::{counter, gauge};
 
-use super::as_f64;
-
-const WEBHOOKS: &str = "tandem_webhook_deliveries_total";
-const BACKLOG: &str = "tandem_webhook_backlog";
-const COPIES: &str = "tandem_webhook_copies";
-const DELAY: &str = "tandem_webhook_delay_seconds";
-const STORAGE_FAILED: &str = "tandem_webhook_storage_failed";
-
-pub(super) fn describe() {
-    describe_counter!(WEBHOOKS, Unit::Count, "Webhook deliveries, by outcome");
-    describe_gauge!(
-        COPIES,
-        Unit::Count,
-        "Undelivered webhook events of other nodes that this node has a copy of"
-    );
-    describe_gauge!(BACKLOG, Unit::Count, "Undelivered webhook events, by state");
-    describe_gauge!(
-        DELAY,
-        Unit::Seconds,
-        "Waiting time of the oldest pending webhook event"
-    );
-    describe_gauge!(
-        STORAGE_FAILED,
-        "1 while webhook events cannot be written to disk"
-    );
-}
+use super::{as_f64, metric};
 
 /// Outcome of a webhook event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -49,22 +24,22 @@ pub fn webhooks(outcome: WebhookOutcome, count: u64) {
         WebhookOutcome::Failed => "failed",
         WebhookOutcome::Dropped => "dropped",
     };
-    counter!(WEBHOOKS, "outcome" => outcome).increment(count);
+    counter!(metric::WEBHOOK_DELIVERIES, "outcome" => outcome).increment(count);
 }
 
 /// Sets the numbers of undelivered events, and the waiting time of the oldest pending one.
 pub fn webhook_backlog(pending: usize, failed: usize, delay: Duration) {
-    gauge!(BACKLOG, "state" => "pending").set(as_f64(pending));
-    gauge!(BACKLOG, "state" => "failed").set(as_f64(failed));
-    gauge!(DELAY).set(delay);
+    gauge!(metric::WEBHOOK_BACKLOG, "state" => "pending").set(as_f64(pending));
+    gauge!(metric::WEBHOOK_BACKLOG, "state" => "failed").set(as_f64(failed));
+    gauge!(metric::WEBHOOK_DELAY_SECONDS).set(delay);
 }
 
 /// Sets the number of undelivered events that this node holds for other nodes.
 pub fn webhook_copies(count: usize) {
-    gauge!(COPIES).set(as_f64(count));
+    gauge!(metric::WEBHOOK_COPIES).set(as_f64(count));
 }
 
 /// Sets whether events are only kept in memory.
 pub fn webhook_storage_failed(has_failed: bool) {
-    gauge!(STORAGE_FAILED).set(u8::from(has_failed));
+    gauge!(metric::WEBHOOK_STORAGE_FAILED).set(u8::from(has_failed));
 }

@@ -100,7 +100,8 @@ impl Interfaces {
         self.0
             .insert(name.clone(), (package(message).to_owned(), String::new()));
         let fields = message.fields().map(|field| self.field(&field)).collect();
-        self.0.insert(name.clone(), (package(message).to_owned(), fields));
+        self.0
+            .insert(name.clone(), (package(message).to_owned(), fields));
         name
     }
 
