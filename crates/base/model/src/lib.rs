@@ -40,6 +40,7 @@ mod policy_test;
 mod profile;
 mod project;
 mod project_id;
+mod project_limits;
 mod project_scope;
 mod reason;
 mod registration;
@@ -121,8 +122,9 @@ pub use profile::{
     IdentityHeader, LocationObject, NumberFormat, Preset, PrivacyStyle, TrunkProfile,
     UnknownChoice,
 };
-pub use project::{OwnTrunks, Project, ProjectLimits, ProjectSpec, ProjectState};
+pub use project::{OwnTrunks, Project, ProjectSpec, ProjectState};
 pub use project_id::{PoolOwner, ProjectId};
+pub use project_limits::{LimitsUpdate, ProjectLimits};
 pub use project_scope::ProjectScope;
 pub use reason::ReasonCode;
 pub use registration::Registration;

@@ -2,7 +2,7 @@
 
 use strum::{EnumString, IntoStaticStr};
 
-use crate::{ApiKeyId, PhoneNumber, ProjectId, Quota, Residency, SpeechLimits, Stamps, TrunkId};
+use crate::{ApiKeyId, PhoneNumber, ProjectId, ProjectLimits, Residency, Stamps, TrunkId};
 
 /// A project other than the default one.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -100,67 +100,5 @@ impl ProjectState {
     #[must_use]
     pub fn of_name(name: &str) -> Option<Self> {
         name.parse().ok()
-    }
-}
-
-/// The limits of a project. 0 means no limit, and a megabyte has 2^20 bytes.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ProjectLimits {
-    /// Its calls of both directions, in the whole cluster. Default: no limit.
-    pub quota: Quota,
-    /// Requests of all its keys to each node. Default: 1,000.
-    pub requests_per_second: u32,
-    /// Open rooms, beyond which clients open no more. Rooms of calls count, but are never refused. Default: 1,000.
-    pub rooms: u32,
-    /// Connected agent workers. Default: 100.
-    pub workers: u32,
-    /// Trunks, route sets, rules, country routes, webhooks and accounts. Default: 10,000.
-    pub objects: u32,
-    /// Size of all its objects and policy tests. Default: 16.
-    pub object_megabytes: u32,
-    /// Size of the changes that it adds to the log in a day (UTC). Default: 50.
-    pub log_megabytes_per_day: u32,
-    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 30,000.
-    pub rule_work: u32,
-    /// Size of its webhooks that wait for delivery, at each node. Default: 32.
-    pub webhook_megabytes: u32,
-    /// Size of the metadata and attributes in its rooms, at each node. Default: 32.
-    pub metadata_megabytes: u32,
-    /// Recordings that run at once, at each node. Default: 100.
-    pub concurrent_recordings: u32,
-    /// Size of its recordings on the disk of each node. Default: 50,000.
-    pub recording_megabytes: u32,
-    /// Its use of the speech recogniser and of speech servers. Default: no limit.
-    pub speech: SpeechLimits,
-}
-
-impl ProjectLimits {
-    /// Converts a limit in megabytes to bytes. No limit becomes `u64::MAX`.
-    #[must_use]
-    pub fn bytes(megabytes: u32) -> u64 {
-        match megabytes {
-            0 => u64::MAX,
-            megabytes => u64::from(megabytes) << 20,
-        }
-    }
-}
-
-impl Default for ProjectLimits {
-    fn default() -> Self {
-        Self {
-            quota: Quota::default(),
-            requests_per_second: 1_000,
-            rooms: 1_000,
-            workers: 100,
-            objects: 10_000,
-            object_megabytes: 16,
-            log_megabytes_per_day: 50,
-            rule_work: 30_000,
-            webhook_megabytes: 32,
-            metadata_megabytes: 32,
-            concurrent_recordings: 100,
-            recording_megabytes: 50_000,
-            speech: SpeechLimits::default(),
-        }
     }
 }

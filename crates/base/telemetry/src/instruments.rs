@@ -96,6 +96,7 @@ impl MetricsPage {
 pub fn install() -> Result<MetricsPage, BuildError> {
     let handle = metric::install_recorder()?;
     failover::start_series();
+    limits::start_series();
     process::start_series();
     // Before the first call, the gauge shows 0 instead of being absent.
     gauge!(metric::CALLS_ACTIVE).set(0.0);

@@ -58,13 +58,22 @@ samples! { s,
     struct ProjectSpec { name, state, domain, numbers, carriers, own_trunks, residency, limits }
     enum ProjectState { Active, Suspended, Closed }
     enum OwnTrunks { Allowed, Forbidden, OperatorCarriers }
-    struct ProjectLimits {
-        quota, requests_per_second, rooms, workers, objects, object_megabytes, log_megabytes_per_day, rule_work,
-        webhook_megabytes, metadata_megabytes, concurrent_recordings, recording_megabytes, speech,
-    }
+    type ProjectLimits = project_limits(s);
     struct SpeechLimits { transcription, transcription_minutes_per_day, speech_server, speech_characters_per_day }
     enum ServerAccess { Allowed, Forbidden }
 }
+
+macro_rules! limit_samples {
+    ($($name:ident ($($path:ident).+) $details:tt)+) => {
+        fn project_limits(sampler: &mut Sampler) -> ProjectLimits {
+            let mut limits = ProjectLimits { speech: sampler.any(), ..ProjectLimits::default() };
+            $(limits.$($path).+ = sampler.any();)+
+            limits
+        }
+    };
+}
+
+with_project_limits!(limit_samples);
 
 // Members and their keys.
 samples! { s,

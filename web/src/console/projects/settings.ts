@@ -1,6 +1,7 @@
 // Converts between projects and the values of their form.
 import type {Project} from "../api/messages";
 import {splitList} from "../ui/lists";
+import LIMITS from "./generated/limits.json";
 
 export const STATES = {active: "Active", suspended: "Suspended: no new calls or requests"};
 export const OWN_TRUNKS = {
@@ -10,25 +11,7 @@ export const OWN_TRUNKS = {
 };
 export const TRANSCRIPTION = {allowed: "Allowed", forbidden: "Forbidden: callers can only press digits"};
 export const SPEECH_SERVER = {allowed: "Allowed", forbidden: "Forbidden: only the built-in voice"};
-export const LIMITS = {
-  concurrent_calls: "Calls at once",
-  calls_per_second: "Calls in a second",
-  calls_per_day: "Calls in a day",
-  minutes_per_day: "Minutes in a day",
-  requests_per_second: "Requests in a second",
-  rooms: "Rooms",
-  workers: "Agent workers",
-  objects: "Trunks, rules and accounts",
-  object_megabytes: "Size of all objects (MB)",
-  log_megabytes_per_day: "Changes in a day (MB)",
-  rule_work: "Combinations of trunks and numbers in rules",
-  webhook_megabytes: "Waiting webhooks at each node (MB)",
-  metadata_megabytes: "Room metadata at each node (MB)",
-  concurrent_recordings: "Recordings at once at each node",
-  recording_megabytes: "Stored recordings at each node (MB)",
-  transcription_minutes_per_day: "Transcribed audio in a day (minutes)",
-  speech_characters_per_day: "Spoken text in a day (characters)",
-};
+export {LIMITS};
 
 const TEXT_NAMES = ["name", "state", "domain", "own_trunks", "transcription", "speech_server"] as const;
 const LIST_NAMES = ["numbers", "regions"] as const;

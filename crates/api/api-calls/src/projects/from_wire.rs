@@ -3,7 +3,7 @@
 use chrono::{Datelike as _, NaiveDate};
 use tandem_api_base::ApiError;
 use tandem_catalog::{ProjectCatalog, ProjectUpdate};
-use tandem_model::{OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId};
+use tandem_model::{LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId, with_project_limits};
 use tandem_settings::read_residency;
 use tandem_wire::admin as wire;
 
@@ -11,7 +11,6 @@ pub(super) fn update(
     settings: wire::ProjectSettings,
     operator: &ProjectCatalog,
 ) -> Result<ProjectUpdate, ApiError> {
-    let limits = settings.limits.unwrap_or_default();
     let numbers = |list: wire::ProjectValues| {
         list.values
             .iter()
@@ -32,27 +31,21 @@ pub(super) fn update(
             .regions
             .map(|list| read_residency(&list.values))
             .transpose()?,
-        calls_per_day: limits.calls_per_day,
-        minutes_per_day: limits.minutes_per_day,
-        concurrent_calls: limits.concurrent_calls,
-        calls_per_second: limits.calls_per_second,
-        requests_per_second: limits.requests_per_second,
-        rooms: limits.rooms,
-        workers: limits.workers,
-        objects: limits.objects,
-        object_megabytes: limits.object_megabytes,
-        log_megabytes_per_day: limits.log_megabytes_per_day,
-        rule_work: limits.rule_work,
-        webhook_megabytes: limits.webhook_megabytes,
-        metadata_megabytes: limits.metadata_megabytes,
-        concurrent_recordings: limits.concurrent_recordings,
-        recording_megabytes: limits.recording_megabytes,
+        limits: limits(&settings.limits.unwrap_or_default()),
         transcription: access("transcription", settings.transcription.as_deref())?,
-        transcription_minutes_per_day: limits.transcription_minutes_per_day,
         speech_server: access("speech_server", settings.speech_server.as_deref())?,
-        speech_characters_per_day: limits.speech_characters_per_day,
     })
 }
+
+macro_rules! limits_from_wire {
+    ($($name:ident $path:tt $details:tt)+) => {
+        fn limits(limits: &wire::ProjectLimits) -> LimitsUpdate {
+            LimitsUpdate { $($name: limits.$name),+ }
+        }
+    };
+}
+
+with_project_limits!(limits_from_wire);
 
 fn state(name: &str) -> Result<ProjectState, ApiError> {
     ProjectState::of_name(name).ok_or_else(|| {

@@ -3,20 +3,19 @@
 use serde_json::{Map, Value};
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_catalog::ProjectEvent;
-use tandem_model::{OwnTrunks, Project, ProjectLimits, ServerAccess};
+use tandem_model::{OwnTrunks, Project, ProjectLimits, ServerAccess, with_project_limits};
 use tandem_wire::admin as wire;
 
-/// The limits that release 0.2.0 did not have.
-const LATER_LIMITS: [&str; 9] = [
-    "object_megabytes",
-    "log_megabytes_per_day",
-    "rule_work",
-    "webhook_megabytes",
-    "metadata_megabytes",
-    "concurrent_recordings",
-    "recording_megabytes",
-    "transcription_minutes_per_day",
-    "speech_characters_per_day",
+/// The limits that release 0.2.0 had already. Events have these even with their defaults.
+const FIRST_LIMITS: [&str; 8] = [
+    "concurrent_calls",
+    "calls_per_second",
+    "calls_per_day",
+    "minutes_per_day",
+    "requests_per_second",
+    "rooms",
+    "workers",
+    "objects",
 ];
 
 pub(super) fn project(project: &Project) -> wire::Project {
@@ -43,27 +42,15 @@ pub(super) fn project(project: &Project) -> wire::Project {
     }
 }
 
-fn limits(limits: &ProjectLimits) -> wire::ProjectLimits {
-    wire::ProjectLimits {
-        calls_per_day: Some(limits.quota.calls_per_day),
-        minutes_per_day: Some(limits.quota.minutes_per_day),
-        concurrent_calls: Some(limits.quota.concurrent_calls),
-        calls_per_second: Some(limits.quota.calls_per_second),
-        requests_per_second: Some(limits.requests_per_second),
-        rooms: Some(limits.rooms),
-        workers: Some(limits.workers),
-        objects: Some(limits.objects),
-        object_megabytes: Some(limits.object_megabytes),
-        log_megabytes_per_day: Some(limits.log_megabytes_per_day),
-        rule_work: Some(limits.rule_work),
-        webhook_megabytes: Some(limits.webhook_megabytes),
-        metadata_megabytes: Some(limits.metadata_megabytes),
-        concurrent_recordings: Some(limits.concurrent_recordings),
-        recording_megabytes: Some(limits.recording_megabytes),
-        transcription_minutes_per_day: Some(limits.speech.transcription_minutes_per_day),
-        speech_characters_per_day: Some(limits.speech.speech_characters_per_day),
-    }
+macro_rules! limits_to_wire {
+    ($($name:ident ($($path:ident).+) $details:tt)+) => {
+        fn limits(limits: &ProjectLimits) -> wire::ProjectLimits {
+            wire::ProjectLimits { $($name: Some(limits.$($path).+)),+ }
+        }
+    };
 }
+
+with_project_limits!(limits_to_wire);
 
 /// A project as its event has recorded it. Settings that 0.2.0 lacked are absent while they have their defaults, so that an
 /// upgrade does not rewrite the history.
@@ -81,7 +68,7 @@ fn recorded_settings(changed: &Project) -> Map<String, Value> {
     let defaults = serde_json::to_value(limits(&ProjectLimits::default())).unwrap_or_default();
     if let Some(Value::Object(shown)) = settings.get_mut("limits") {
         shown.retain(|name, value| {
-            !LATER_LIMITS.contains(&name.as_str()) || *value != defaults[name]
+            FIRST_LIMITS.contains(&name.as_str()) || *value != defaults[name]
         });
     }
     settings

@@ -4,7 +4,7 @@ use metrics::counter;
 
 use super::metric;
 
-pub(super) fn describe() {
+pub(super) fn start_series() {
     // An alert sees the first increase only if the series exists before.
     for step in ["dialled", "failed"] {
         counter!(metric::EMERGENCY_CALLS, "step" => step).increment(0);

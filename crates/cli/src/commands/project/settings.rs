@@ -1,6 +1,7 @@
 //! The options that set a project's fields.
 
 use clap::Args;
+use tandem_model::with_project_limits;
 use tandem_wire::admin::{ProjectLimits, ProjectSettings, ProjectValues};
 
 const LIMITS: &str = "Limits (0 for none)";
@@ -29,80 +30,39 @@ pub(super) struct Settings {
     /// Regions that its calls never leave; "" for all
     #[arg(long, value_delimiter = ',')]
     regions: Option<Vec<String>>,
-    /// Most calls that ring or talk, of both directions
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    concurrent_calls: Option<u32>,
-    /// Most calls that begin in a second
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    calls_per_second: Option<u32>,
-    /// Most calls in a day (UTC)
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    calls_per_day: Option<u32>,
-    /// Most minutes in a day (UTC)
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    minutes_per_day: Option<u32>,
-    /// Most requests in a second to each node [new projects: 1000]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    requests_per_second: Option<u32>,
-    /// Most rooms that clients open [new projects: 1000]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    rooms: Option<u32>,
-    /// Most agent workers [new projects: 100]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    workers: Option<u32>,
-    /// Most trunks, rules, accounts and other objects [new projects: 10000]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    objects: Option<u32>,
-    /// Most megabytes of all its objects [new projects: 16]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    object_megabytes: Option<u32>,
-    /// Most megabytes of changes in a day (UTC) [new projects: 50]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    log_megabytes_per_day: Option<u32>,
-    /// Most combinations of trunk, caller and called number in its rules and trunks [new projects: 30000]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    rule_work: Option<u32>,
-    /// Most megabytes of undelivered webhooks at each node [new projects: 32]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    webhook_megabytes: Option<u32>,
-    /// Most megabytes of metadata in its rooms at each node [new projects: 32]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    metadata_megabytes: Option<u32>,
-    /// Most recordings that run at once at each node [new projects: 100]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    concurrent_recordings: Option<u32>,
-    /// Most megabytes of recordings on each node's disk [new projects: 50000]
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    recording_megabytes: Option<u32>,
-    /// Most minutes of audio for the speech recogniser in a day (UTC)
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    transcription_minutes_per_day: Option<u32>,
-    /// Most characters for the speech server in a day (UTC)
-    #[arg(long, value_name = "N", help_heading = LIMITS)]
-    speech_characters_per_day: Option<u32>,
+    #[command(flatten)]
+    limits: LimitOptions,
+}
+
+macro_rules! limit_options {
+    ($($name:ident $path:tt ($default:literal, $label:literal, $text:literal))+) => {
+        #[derive(Debug, Args)]
+        struct LimitOptions {
+            $(
+                #[arg(long, value_name = "N", help_heading = LIMITS, help = limit_help($text, $default))]
+                $name: Option<u32>,
+            )+
+        }
+
+        impl LimitOptions {
+            fn into_wire(self) -> ProjectLimits {
+                ProjectLimits { $($name: self.$name),+ }
+            }
+        }
+    };
+}
+
+with_project_limits!(limit_options);
+
+fn limit_help(text: &str, default: u32) -> String {
+    match default {
+        0 => text.to_owned(),
+        _ => format!("{text} [new projects: {default}]"),
+    }
 }
 
 impl Settings {
     pub(super) fn into_wire(self, name: Option<String>) -> ProjectSettings {
-        let limits = ProjectLimits {
-            concurrent_calls: self.concurrent_calls,
-            calls_per_second: self.calls_per_second,
-            calls_per_day: self.calls_per_day,
-            minutes_per_day: self.minutes_per_day,
-            requests_per_second: self.requests_per_second,
-            rooms: self.rooms,
-            workers: self.workers,
-            objects: self.objects,
-            object_megabytes: self.object_megabytes,
-            log_megabytes_per_day: self.log_megabytes_per_day,
-            rule_work: self.rule_work,
-            webhook_megabytes: self.webhook_megabytes,
-            metadata_megabytes: self.metadata_megabytes,
-            concurrent_recordings: self.concurrent_recordings,
-            recording_megabytes: self.recording_megabytes,
-            transcription_minutes_per_day: self.transcription_minutes_per_day,
-            speech_characters_per_day: self.speech_characters_per_day,
-        };
         ProjectSettings {
             name,
             state: None,
@@ -113,7 +73,7 @@ impl Settings {
             transcription: self.transcription,
             speech_server: self.speech_server,
             regions: self.regions.map(list),
-            limits: Some(limits),
+            limits: Some(self.limits.into_wire()),
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tandem_catalog::ProjectEvent;
 use tandem_model::{
     ApiKeyId, OwnTrunks, PhoneNumber, Project, ProjectId, ProjectLimits, ProjectSpec, ProjectState,
-    Quota, Residency, ServerAccess, SpeechLimits,
+    Residency, ServerAccess, with_project_limits,
 };
 
 use super::fields::{Parsed, decode_stamps, encode_stamps, invalid, required, trunk_id};
@@ -29,10 +29,6 @@ pub(super) fn decode(event: wire::ProjectEvent) -> Parsed<ProjectEvent> {
 fn encode_project(project: &Project) -> wire::Project {
     let spec = &project.spec;
     let limits = spec.limits;
-    // Release 0.2.0 lacks some limits, and can still read a project that leaves them at their defaults.
-    let unless_default = |limit: fn(ProjectLimits) -> u32| {
-        Some(limit(limits)).filter(|value| *value != limit(ProjectLimits::default()))
-    };
     wire::Project {
         id: project.id.to_string(),
         stamps: Some(encode_stamps(project.stamps)),
@@ -49,64 +45,16 @@ fn encode_project(project: &Project) -> wire::Project {
         own_trunks: (spec.own_trunks != OwnTrunks::Allowed)
             .then(|| spec.own_trunks.name().to_owned()),
         regions: spec.residency.names(),
-        calls_per_day: limits.quota.calls_per_day,
-        minutes_per_day: limits.quota.minutes_per_day,
-        concurrent_calls: limits.quota.concurrent_calls,
-        calls_per_second: limits.quota.calls_per_second,
-        requests_per_second: limits.requests_per_second,
-        rooms: limits.rooms,
-        workers: limits.workers,
-        objects: limits.objects,
-        object_megabytes: unless_default(|limits| limits.object_megabytes),
-        log_megabytes_per_day: unless_default(|limits| limits.log_megabytes_per_day),
-        rule_work: unless_default(|limits| limits.rule_work),
-        webhook_megabytes: unless_default(|limits| limits.webhook_megabytes),
-        metadata_megabytes: unless_default(|limits| limits.metadata_megabytes),
-        concurrent_recordings: unless_default(|limits| limits.concurrent_recordings),
-        recording_megabytes: unless_default(|limits| limits.recording_megabytes),
-        transcription_minutes_per_day: unless_default(|limits| {
-            limits.speech.transcription_minutes_per_day
-        }),
-        speech_characters_per_day: unless_default(|limits| limits.speech.speech_characters_per_day),
         transcription: encode_access(limits.speech.transcription),
         speech_server: encode_access(limits.speech.speech_server),
+        ..encode_limits(&limits)
     }
 }
 
 fn decode_project(project: wire::Project) -> Parsed<Project> {
-    let defaults = ProjectLimits::default();
-    let limits = ProjectLimits {
-        quota: Quota {
-            calls_per_day: project.calls_per_day,
-            minutes_per_day: project.minutes_per_day,
-            concurrent_calls: project.concurrent_calls,
-            calls_per_second: project.calls_per_second,
-        },
-        requests_per_second: project.requests_per_second,
-        rooms: project.rooms,
-        workers: project.workers,
-        objects: project.objects,
-        object_megabytes: project
-            .object_megabytes
-            .unwrap_or(defaults.object_megabytes),
-        log_megabytes_per_day: project
-            .log_megabytes_per_day
-            .unwrap_or(defaults.log_megabytes_per_day),
-        rule_work: project.rule_work.unwrap_or(defaults.rule_work),
-        webhook_megabytes: project
-            .webhook_megabytes
-            .unwrap_or(defaults.webhook_megabytes),
-        metadata_megabytes: project
-            .metadata_megabytes
-            .unwrap_or(defaults.metadata_megabytes),
-        concurrent_recordings: project
-            .concurrent_recordings
-            .unwrap_or(defaults.concurrent_recordings),
-        recording_megabytes: project
-            .recording_megabytes
-            .unwrap_or(defaults.recording_megabytes),
-        speech: decode_speech_limits(&project)?,
-    };
+    let mut limits = decode_limits(&project);
+    limits.speech.transcription = decode_access(project.transcription.as_deref(), "project.transcription")?;
+    limits.speech.speech_server = decode_access(project.speech_server.as_deref(), "project.speech_server")?;
     let spec = ProjectSpec {
         name: project.name.into(),
         state: required(ProjectState::of_name(&project.state), "project.state")?,
@@ -142,19 +90,52 @@ fn encode_access(access: ServerAccess) -> Option<String> {
     (access != ServerAccess::default()).then(|| access.name().to_owned())
 }
 
-fn decode_speech_limits(project: &wire::Project) -> Parsed<SpeechLimits> {
-    let access =
-        |name: Option<&str>| name.map_or(Some(ServerAccess::default()), ServerAccess::from_name);
-    Ok(SpeechLimits {
-        transcription: required(
-            access(project.transcription.as_deref()),
-            "project.transcription",
-        )?,
-        transcription_minutes_per_day: project.transcription_minutes_per_day.unwrap_or_default(),
-        speech_server: required(
-            access(project.speech_server.as_deref()),
-            "project.speech_server",
-        )?,
-        speech_characters_per_day: project.speech_characters_per_day.unwrap_or_default(),
-    })
+fn decode_access(name: Option<&str>, field: &'static str) -> Parsed<ServerAccess> {
+    required(name.map_or(Some(ServerAccess::default()), ServerAccess::from_name), field)
 }
+
+/// The field of a limit. An optional one is absent while the limit has its default, so that a new limit changes neither
+/// the hashes of former events, nor what the former release can read.
+trait StoredLimit {
+    fn encode(limit: u32, default: u32) -> Self;
+    fn decode(self, default: u32) -> u32;
+}
+
+impl StoredLimit for u32 {
+    fn encode(limit: u32, _: u32) -> Self {
+        limit
+    }
+
+    fn decode(self, _: u32) -> u32 {
+        self
+    }
+}
+
+impl StoredLimit for Option<u32> {
+    fn encode(limit: u32, default: u32) -> Self {
+        (limit != default).then_some(limit)
+    }
+
+    fn decode(self, default: u32) -> u32 {
+        self.unwrap_or(default)
+    }
+}
+
+macro_rules! limit_codec {
+    ($($name:ident ($($path:ident).+) ($default:literal, $label:literal, $text:literal))+) => {
+        fn encode_limits(limits: &ProjectLimits) -> wire::Project {
+            wire::Project {
+                $($name: StoredLimit::encode(limits.$($path).+, $default),)+
+                ..wire::Project::default()
+            }
+        }
+
+        fn decode_limits(project: &wire::Project) -> ProjectLimits {
+            let mut limits = ProjectLimits::default();
+            $(limits.$($path).+ = StoredLimit::decode(project.$name, $default);)+
+            limits
+        }
+    };
+}
+
+with_project_limits!(limit_codec);
