@@ -1,11 +1,11 @@
 //! Times as ages, such as `3m`, in output and in options.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime};
 
-use chrono::{DateTime, NaiveDate, NaiveTime, SecondsFormat, TimeDelta, Utc};
-use jiff::civil;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
-use tandem_wire::well_known::Timestamp;
+use jiff::{SignedDuration, Timestamp, civil};
+use tandem_model::{parse_day, parse_rfc3339, start_of_day};
+use tandem_wire::well_known;
 
 /// Units with their seconds, largest first.
 const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3_600), ('m', 60), ('s', 1)];
@@ -14,38 +14,31 @@ const UNITS: [(char, u64); 4] = [('d', 86_400), ('h', 3_600), ('m', 60), ('s', 1
     clippy::disallowed_methods,
     reason = "the commands' one reading of the wall clock"
 )]
-pub(crate) fn now() -> DateTime<Utc> {
-    let since = SystemTime::now()
-        .duration_since(UNIX_EPOCH)
-        .unwrap_or_default();
-    DateTime::from_timestamp_nanos(since.as_nanos().try_into().unwrap_or(i64::MAX))
+pub(crate) fn now() -> Timestamp {
+    SystemTime::now().try_into().unwrap_or_default()
 }
 
 /// The age of a time in RFC 3339: `3m`, or `in 3m` for the future. Any other text stays as it is.
 pub(crate) fn age(time: &str) -> String {
     time.parse().map_or_else(
         |_| time.to_owned(),
-        |time: DateTime<Utc>| span(now() - time),
+        |time: Timestamp| span(now().duration_since(time)),
     )
 }
 
 /// Shortens a time in RFC 3339 to milliseconds, and adds its age. Any other text stays as it is.
 pub(crate) fn with_age(text: String) -> String {
-    text.parse().map_or(text, |time: DateTime<Utc>| {
-        format!(
-            "{} ({})",
-            time.to_rfc3339_opts(SecondsFormat::Millis, true),
-            span(now() - time)
-        )
+    text.parse().map_or(text, |time: Timestamp| {
+        format!("{time:.3} ({})", span(now().duration_since(time)))
     })
 }
 
 /// Formats a time span, rounded down to the largest unit that fits twice, so that 90 minutes do not read as one hour.
-pub(crate) fn span(span: TimeDelta) -> String {
-    let seconds = span.num_seconds().unsigned_abs();
+pub(crate) fn span(span: SignedDuration) -> String {
+    let seconds = span.as_secs().unsigned_abs();
     let fitting = UNITS.into_iter().find(|(_, length)| seconds >= 2 * length);
     let (unit, length) = fitting.unwrap_or(('s', 1));
-    let future = if span.num_seconds() < 0 { "in " } else { "" };
+    let future = if span.as_secs() < 0 { "in " } else { "" };
     format!("{future}{}{unit}", seconds / length)
 }
 
@@ -73,24 +66,27 @@ fn parse_float_duration(text: &str) -> Option<Duration> {
         .filter(|_| !text.is_empty())
 }
 
+/// Parses a date in UTC, or a time in RFC 3339. Its offset may follow a blank, as `git` and `date` print it.
+pub(crate) fn parse_date_or_time(text: &str) -> Option<Timestamp> {
+    parse_rfc3339(&join_offset(text)).or_else(|| parse_day(text).map(start_of_day))
+}
+
+fn join_offset(text: &str) -> String {
+    text.replace(" +", "+")
+        .replace(" -", "-")
+        .replace(" UTC", "Z")
+}
+
 /// Parses an age, a date in UTC or a time in RFC 3339.
-pub(crate) fn parse_time(text: &str) -> Result<DateTime<Utc>, String> {
-    let date = || {
-        Some(
-            text.parse::<NaiveDate>()
-                .ok()?
-                .and_time(NaiveTime::MIN)
-                .and_utc(),
-        )
-    };
-    let ago = || now().checked_sub_signed(TimeDelta::from_std(parse_duration(text).ok()?).ok()?);
-    text.parse().ok().or_else(date).or_else(ago).ok_or_else(|| {
+pub(crate) fn parse_time(text: &str) -> Result<Timestamp, String> {
+    let ago = || now().checked_sub(parse_duration(text).ok()?).ok();
+    parse_date_or_time(text).or_else(ago).ok_or_else(|| {
         "write an age such as 10m, or a time such as 2026-03-01T14:00:00Z".to_owned()
     })
 }
 
 /// Parses a date and a time of day. An offset or the name of a time zone may follow, and without them the time is in UTC.
-pub(crate) fn parse_instant(text: &str) -> Result<DateTime<Utc>, String> {
+pub(crate) fn parse_instant(text: &str) -> Result<Timestamp, String> {
     let in_zone = |time: &str, zone: TimeZone| {
         zone.to_timestamp(time.parse::<civil::DateTime>().ok()?)
             .ok()
@@ -99,9 +95,9 @@ pub(crate) fn parse_instant(text: &str) -> Result<DateTime<Utc>, String> {
         .rsplit_once(' ')
         .and_then(|(time, name)| in_zone(time, TimeZoneDatabase::bundled().get(name).ok()?));
     named
-        .or_else(|| text.replace(" +", "+").replace(" -", "-").parse().ok())
+        .or_else(|| join_offset(text).parse().ok())
         .or_else(|| in_zone(text, TimeZone::UTC))
-        .and_then(|instant| DateTime::from_timestamp(instant.as_second(), 0))
+        .and_then(|instant| Timestamp::from_second(instant.as_second()).ok())
         .ok_or_else(|| {
             "write a time such as \"2027-03-29 09:00 Europe/Berlin\" or 2027-03-29T09:00:00+02:00"
                 .to_owned()
@@ -110,23 +106,25 @@ pub(crate) fn parse_instant(text: &str) -> Result<DateTime<Utc>, String> {
 
 /// Converts Unix seconds to RFC 3339; `None` if they are out of range.
 pub(crate) fn from_unix_seconds(seconds: impl TryInto<i64>) -> Option<String> {
-    DateTime::from_timestamp(seconds.try_into().ok()?, 0).map(rfc3339)
+    Some(
+        Timestamp::from_second(seconds.try_into().ok()?)
+            .ok()?
+            .to_string(),
+    )
 }
 
-pub(crate) fn rfc3339(time: DateTime<Utc>) -> String {
-    time.to_rfc3339_opts(SecondsFormat::AutoSi, true)
-}
-
-pub(crate) fn to_timestamp(time: DateTime<Utc>) -> Timestamp {
-    Timestamp {
-        seconds: time.timestamp(),
-        nanos: time.timestamp_subsec_nanos().cast_signed(),
+pub(crate) fn to_timestamp(time: Timestamp) -> well_known::Timestamp {
+    // Protobuf has no negative fractions.
+    let nanos = time.subsec_nanosecond();
+    well_known::Timestamp {
+        seconds: time.as_second() - i64::from(nanos < 0),
+        nanos: nanos.rem_euclid(1_000_000_000),
     }
 }
 
 /// `None` if the timestamp is out of range.
-pub(crate) fn from_timestamp(time: Timestamp) -> Option<DateTime<Utc>> {
-    DateTime::from_timestamp(time.seconds, time.nanos.try_into().ok()?)
+pub(crate) fn from_timestamp(time: well_known::Timestamp) -> Option<Timestamp> {
+    Timestamp::new(time.seconds, time.nanos).ok()
 }
 
 #[cfg(test)]
@@ -143,7 +141,7 @@ mod tests {
             (900_000, "10d"),
             (-200, "in 3m"),
         ] {
-            assert_eq!(span(TimeDelta::seconds(seconds)), text);
+            assert_eq!(span(SignedDuration::from_secs(seconds)), text);
         }
     }
 
@@ -157,7 +155,7 @@ mod tests {
             "2027-03-29 09:00 Europe/Berlin",
             "2027-03-29 07:00",
         ] {
-            let parsed = parse_instant(text).map(rfc3339);
+            let parsed = parse_instant(text).map(|time| time.to_string());
             assert_eq!(parsed.as_deref(), Ok("2027-03-29T07:00:00Z"), "{text}");
         }
         for wrong in ["", "09:00", "2h", "2027-03-29 09:00 Europe/Bonn"] {
@@ -181,8 +179,15 @@ mod tests {
                 "{text}"
             );
         }
-        for text in ["2026-03-01", "2026-03-01T01:00:00+01:00"] {
-            assert_eq!(rfc3339(parse_time(text).unwrap()), "2026-03-01T00:00:00Z");
+        for text in [
+            "2026-03-01",
+            "2026-03-01T01:00:00+01:00",
+            "2026-03-01 01:00:00 +0100",
+        ] {
+            assert_eq!(
+                parse_time(text).unwrap().to_string(),
+                "2026-03-01T00:00:00Z"
+            );
         }
         for wrong in ["", "5", "m", "-3s", "3x", "0", "5M", "9999999999999d"] {
             assert!(parse_time(wrong).is_err(), "{wrong}");

@@ -1,7 +1,5 @@
 //! Times as texts.
 
-use std::time::Duration;
-
 use tandem_model::Timestamp;
 
 use crate::messages::to_wire::timestamp;
@@ -18,6 +16,5 @@ pub fn rfc3339(at: Option<Timestamp>) -> String {
 /// A time in UTC with milliseconds, as in VideoSDK's API.
 #[must_use]
 pub fn rfc3339_millis(at: Timestamp) -> String {
-    let time = chrono::DateTime::UNIX_EPOCH + Duration::from_nanos(at.unix_nanos);
-    time.format("%Y-%m-%dT%H:%M:%S%.3fZ").to_string()
+    format!("{:.3}", at.instant())
 }

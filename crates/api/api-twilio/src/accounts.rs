@@ -1,12 +1,13 @@
 //! Twilio's subaccounts and their usage records. A subaccount is a project, and its SID is the project's first key.
 
-use chrono::{Days, NaiveDate};
+use jiff::ToSpan as _;
+use jiff::civil::Date;
 use serde_json::{Value, json};
 use tandem_api_base::context::Context;
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{ApiError, Code};
 use tandem_api_calls::{ProjectService, today};
-use tandem_model::{ApiKeyId, ProjectState, Timestamp};
+use tandem_model::{ApiKeyId, ProjectState, Timestamp, parse_day};
 use tandem_twiml::rfc2822;
 use tandem_wire::admin as wire;
 
@@ -21,7 +22,7 @@ const CATEGORIES: [(&str, bool, bool); 3] = [
 ];
 const DATE_REMEDY: &str = "write a day, such as 2026-11-30";
 /// Twilio's default period is all time.
-const FIRST_DAY: NaiveDate = NaiveDate::from_ymd_opt(1970, 1, 1).expect("a date");
+const FIRST_DAY: Date = Date::constant(1970, 1, 1);
 
 pub(crate) struct Accounts {
     projects: ProjectService,
@@ -142,11 +143,7 @@ impl Accounts {
         paging: &Paging,
         form: &mut Form,
     ) -> Result<Value, ApiError> {
-        let date = |text: &str| {
-            text.parse::<NaiveDate>()
-                .ok()
-                .filter(|_| text.len() == "2026-11-30".len())
-        };
+        let date = |text: &str| parse_day(text).filter(|_| text.len() == "2026-11-30".len());
         let start = form
             .take_with("StartDate", date, DATE_REMEDY)?
             .unwrap_or(FIRST_DAY);
@@ -173,7 +170,7 @@ impl Accounts {
         }
         let usage = self
             .projects
-            .usage(context, "", start..end + Days::new(1))
+            .usage(context, "", start..end.saturating_add(1.day()))
             .await?;
         // A record has no field for this, and nobody must bill by figures that are too low.
         if let Some(problem) = usage.problems.first() {

@@ -1,8 +1,7 @@
 //! The filters of a list by time, such as `DateCreated`, `DateCreated<` and `DateCreated>`.
 
-use chrono::{DateTime, NaiveDate, NaiveDateTime};
 use tandem_api_base::ApiError;
-use tandem_model::Timestamp;
+use tandem_model::{Timestamp, parse_day, parse_rfc3339, start_of_day};
 
 use crate::form::Form;
 
@@ -45,17 +44,14 @@ impl TimeFilter {
     }
 }
 
-/// Times before 1970 and after 2262 count as these limits.
+/// Times before 1970 and after 2554 count as these limits.
 fn unix_nanos(text: &str) -> Option<u64> {
-    let time = DateTime::parse_from_rfc3339(text)
-        .map(|time| time.naive_utc())
-        .or_else(|_| text.parse::<NaiveDateTime>())
-        .or_else(|_| text.parse::<NaiveDate>().map(NaiveDateTime::from))
-        .ok()?;
+    let time = parse_rfc3339(text)
+        .or_else(|| parse_rfc3339(&format!("{text}Z")))
+        .or_else(|| parse_day(text).map(start_of_day))?;
     // The parser would take `30-11-26` for a day in the year 30.
     text.get(..4)?.parse::<u16>().ok()?;
-    let nanos = time.and_utc().timestamp_micros().saturating_mul(1_000);
-    Some(nanos.try_into().unwrap_or(0))
+    Some(Timestamp::clamped(time).unix_nanos)
 }
 
 #[cfg(test)]

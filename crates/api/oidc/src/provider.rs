@@ -6,8 +6,8 @@
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use chrono::{DateTime, Utc};
 use futures::future::BoxFuture;
+use jiff::Timestamp;
 use openidconnect::core::CoreJsonWebKeySet;
 use tandem_health::{Check, Incident};
 use tandem_http_client::HttpClient;
@@ -249,7 +249,6 @@ fn lacks_key(refusal: &Refusal) -> bool {
 }
 
 /// In whole seconds, like the times in tokens.
-pub(crate) fn now() -> DateTime<Utc> {
-    let seconds = Duration::from_nanos(tandem_telemetry::now().unix_nanos).as_secs();
-    DateTime::from_timestamp(seconds.cast_signed(), 0).unwrap_or_default()
+pub(crate) fn now() -> Timestamp {
+    Timestamp::from_second(tandem_telemetry::now().instant().as_second()).unwrap_or_default()
 }

@@ -1,6 +1,6 @@
 //! The causes for which an ID token is refused.
 
-use chrono::{DateTime, Utc};
+use jiff::Timestamp;
 
 /// Why an ID token is refused. The text is for its sender, and names the remedy.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -29,17 +29,11 @@ pub enum Refusal {
     #[error(
         "the token has expired at {at}, and this node's clock shows {now}: sign in again, or correct the clock"
     )]
-    Expired {
-        at: DateTime<Utc>,
-        now: DateTime<Utc>,
-    },
+    Expired { at: Timestamp, now: Timestamp },
     #[error(
         "the token is valid from {at}, but this node's clock shows {now}: correct the clock of the node or the provider"
     )]
-    NotYetValid {
-        at: DateTime<Utc>,
-        now: DateTime<Utc>,
-    },
+    NotYetValid { at: Timestamp, now: Timestamp },
     #[error(
         "the ID token of {name} has no claim {claim:?}, only {present}: make the provider put the groups into the ID \
          token, not only into userinfo, or correct oidc.groups_claim and oidc.scopes"

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use chrono::{DateTime, TimeDelta, Utc};
+use jiff::{SignedDuration, Timestamp};
 use openidconnect::core::{
     CoreIdToken, CoreIdTokenClaims, CoreIdTokenVerifier, CoreJsonWebKeySet,
     CoreJwsSigningAlgorithm as Algorithm,
@@ -31,7 +31,7 @@ const ALGORITHMS: [Algorithm; 9] = [
     Algorithm::EdDsa,
 ];
 /// How far the provider's clock may be ahead. The expiry has no tolerance, because clients renew their tokens early.
-const CLOCK_TOLERANCE: TimeDelta = TimeDelta::seconds(60);
+const CLOCK_TOLERANCE: SignedDuration = SignedDuration::from_secs(60);
 /// The most cached tokens. A full cache is cleared.
 const MAX_CACHED_TOKENS: usize = 1_024;
 
@@ -51,7 +51,7 @@ impl Verifier {
                 .set_allowed_algs(ALGORITHMS)
                 // `check_party` judges other audiences, and `check_times` the expiry.
                 .set_other_audience_verifier_fn(|_| true)
-                .set_time_fn(|| DateTime::<Utc>::MIN_UTC);
+                .set_time_fn(|| chrono::DateTime::<chrono::Utc>::MIN_UTC);
         Self {
             settings,
             library,
@@ -64,7 +64,7 @@ impl Verifier {
         &self,
         token: &str,
         nonce: Option<&str>,
-        now: DateTime<Utc>,
+        now: Timestamp,
     ) -> Result<Person, Refusal> {
         let hash = digest(&SHA256, token.as_bytes());
         let cached = self.cache().get(hash.as_ref()).cloned();
@@ -85,7 +85,7 @@ impl Verifier {
         &self,
         token: &str,
         nonce: Option<&str>,
-        now: DateTime<Utc>,
+        now: Timestamp,
     ) -> Result<Person, Refusal> {
         let unreadable = || Refusal::Malformed("its header or claims are unreadable".to_owned());
         let claims = Claims::of(token).ok_or_else(unreadable)?;
@@ -100,7 +100,11 @@ impl Verifier {
         let standard = standard.map_err(|error| self.refusal(&error, &claims))?;
         self.check_party(standard)?;
         check_times(standard, &claims, now)?;
-        Person::of(&claims, &self.settings, unix_seconds(standard.expiration()))
+        Person::of(
+            &claims,
+            &self.settings,
+            unix_seconds(claimed_time(standard.expiration().timestamp())),
+        )
     }
 
     /// Refuses a token that another client has received, and could replay here.
@@ -150,25 +154,30 @@ impl Verifier {
 fn check_times(
     standard: &CoreIdTokenClaims,
     claims: &Claims,
-    now: DateTime<Utc>,
+    now: Timestamp,
 ) -> Result<(), Refusal> {
-    let at = standard.expiration();
+    let at = claimed_time(standard.expiration().timestamp());
     if now >= at {
         return Err(Refusal::Expired { at, now });
     }
     let not_before = claims
         .get("nbf")
         .and_then(serde_json::Value::as_f64)
-        .and_then(|seconds| DateTime::from_timestamp(seconds as i64, 0));
-    let at = standard.issue_time().max(not_before.unwrap_or_default());
-    if at.signed_duration_since(now) > CLOCK_TOLERANCE {
+        .map(|seconds| claimed_time(seconds as i64));
+    let at = claimed_time(standard.issue_time().timestamp()).max(not_before.unwrap_or_default());
+    if at.duration_since(now) > CLOCK_TOLERANCE {
         return Err(Refusal::NotYetValid { at, now });
     }
     Ok(())
 }
 
-pub(crate) fn unix_seconds(time: DateTime<Utc>) -> u64 {
-    time.timestamp().try_into().unwrap_or_default()
+/// Unix seconds beyond the range of `jiff` count as its nearer end.
+fn claimed_time(seconds: i64) -> Timestamp {
+    Timestamp::from_second(seconds.max(0)).unwrap_or(Timestamp::MAX)
+}
+
+pub(crate) fn unix_seconds(time: Timestamp) -> u64 {
+    time.as_second().try_into().unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -59,6 +59,7 @@ mod signing_key;
 mod socket_url;
 mod speech_limits;
 mod text;
+mod time;
 mod timeline;
 mod transcript;
 mod trunk;
@@ -147,6 +148,7 @@ pub use signing_key::SigningKey;
 pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use speech_limits::{ServerAccess, SpeechLimits, SpeechUsage};
 pub use text::{Attributes, Headers};
+pub use time::{parse_day, parse_rfc3339, start_of_day};
 pub use timeline::{ApplicationStep, Digits, StepError, StepKind};
 pub use transcript::Transcript;
 pub use trunk::{

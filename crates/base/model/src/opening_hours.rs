@@ -59,8 +59,9 @@ impl OpeningHours {
         format!("{} {zone}", time.format("%a %Y-%m-%d %H:%M"))
     }
 
+    /// In the type that `opening-hours` takes.
     fn local_time(&self, at: Timestamp) -> Option<NaiveDateTime> {
-        let instant = jiff::Timestamp::from_nanosecond(at.unix_nanos.into()).ok()?;
+        let instant = at.instant();
         let offset = self.zone.to_offset(instant).seconds();
         let shifted = DateTime::from_timestamp(instant.as_second() + i64::from(offset), 0)?;
         Some(shifted.naive_utc())

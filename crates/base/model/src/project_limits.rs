@@ -109,7 +109,9 @@ mod tests {
             env!("CARGO_MANIFEST_DIR"),
             "/../../../web/src/console/projects/generated/limits.json"
         );
-        let rows = LABELS.iter().map(|(name, label)| format!("  {name:?}: {label:?}"));
+        let rows = LABELS
+            .iter()
+            .map(|(name, label)| format!("  {name:?}: {label:?}"));
         let text = format!("{{\n{}\n}}\n", Vec::from_iter(rows).join(",\n"));
         if std::fs::read_to_string(path).expect("readable") != text {
             std::fs::write(path, text).expect("writable");

@@ -1,12 +1,11 @@
-use std::time::Duration;
-
 use tandem_model::{ReasonCode, Timestamp};
 
 /// A time as Twilio writes it (RFC 2822 §3.3). The day has two digits, or Twilio's library for Java reads no date.
 #[must_use]
 pub fn rfc2822(at: Timestamp) -> String {
-    let time = chrono::DateTime::UNIX_EPOCH + Duration::from_nanos(at.unix_nanos);
-    time.format("%a, %d %b %Y %H:%M:%S +0000").to_string()
+    at.instant()
+        .strftime("%a, %d %b %Y %H:%M:%S +0000")
+        .to_string()
 }
 
 /// Twilio's `CallStatus` of a call that has ended. `final_status` is that of its INVITE.

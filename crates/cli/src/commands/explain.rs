@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::net::IpAddr;
 
-use chrono::{DateTime, Utc};
+use jiff::Timestamp;
 use tandem_wire::admin::{Candidate, ExplainRequest, ExplainResponse};
 
 use super::call_path::{hop_table, link_table, targets};
@@ -82,7 +82,7 @@ pub struct ExplainArgs {
     pin: Option<String>,
     /// Time of the call, for opening hours, such as "2027-03-29 09:00 Europe/Berlin" or RFC 3339; UTC without a zone [default: now]
     #[arg(long, value_name = "TIME", value_parser = parse_instant)]
-    at: Option<DateTime<Utc>>,
+    at: Option<Timestamp>,
     /// Keys that the caller presses, one for each menu, such as 21
     #[arg(long)]
     keys: Option<String>,

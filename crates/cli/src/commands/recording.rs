@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use chrono::{DateTime, SecondsFormat, TimeDelta};
+use jiff::{SignedDuration, Timestamp};
 use serde::Serialize;
 use tandem_wire::livekit::{
     DeleteEgressRequest, EgressInfo, EgressStatus, EncodedFileOutput, ListEgressRequest,
@@ -186,12 +186,15 @@ fn render(output: &Output, recordings: &[Received<EgressInfo>]) -> String {
 }
 
 fn started_at(info: &EgressInfo) -> String {
-    DateTime::from_timestamp_nanos(info.started_at).to_rfc3339_opts(SecondsFormat::Secs, true)
+    format!(
+        "{:.0}",
+        Timestamp::from_nanosecond(info.started_at.into()).unwrap_or_default()
+    )
 }
 
 fn seconds(info: &EgressInfo) -> i64 {
     let nanos = info.file.as_ref().map_or(0, |file| file.duration);
-    TimeDelta::nanoseconds(nanos).num_seconds()
+    SignedDuration::from_nanos(nanos).as_secs()
 }
 
 fn status(info: &Received<EgressInfo>) -> String {

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use chrono::{DateTime, SecondsFormat, Utc};
+use jiff::Timestamp;
 use tandem_wire::admin::{CallRouting, ChangedCall, WhatIfRequest, WhatIfResponse};
 
 use super::call_path::targets;
@@ -51,7 +51,7 @@ pub struct WhatIfArgs {
     draft: DraftArgs,
     /// Only calls since this age, such as 2h, or this time (RFC 3339) [default: all recorded calls]
     #[arg(long, value_name = "AGE|TIME", value_parser = parse_time)]
-    since: Option<DateTime<Utc>>,
+    since: Option<Timestamp>,
     /// Maximum number of listed calls; all are counted
     #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     limit: u32,
@@ -84,15 +84,12 @@ pub(crate) fn run(args: &WhatIfArgs, out: &mut dyn Write) -> Result<(), CliError
     }
 }
 
-fn nothing_replayed(since: Option<DateTime<Utc>>) -> CliError {
+fn nothing_replayed(since: Option<Timestamp>) -> CliError {
     const WITHOUT_CALLS: &str =
         "check the files without past calls, with `tandem test -f` or `tandem explain -f`";
     match since {
         Some(since) => CliError::new(
-            format!(
-                "no call was replayed: no recorded call began at {} or later",
-                since.to_rfc3339_opts(SecondsFormat::Secs, true)
-            ),
+            format!("no call was replayed: no recorded call began at {since:.0} or later"),
             format!("choose an earlier --since, or {WITHOUT_CALLS}"),
         ),
         None => CliError::new(

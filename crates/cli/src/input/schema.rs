@@ -5,7 +5,6 @@
 
 use std::sync::LazyLock;
 
-use chrono::DateTime;
 use prost_reflect::{DescriptorPool, EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value};
 
@@ -202,7 +201,7 @@ fn scalar(value: &Value, kind: &Kind) -> Result<Value, &'static str> {
                 .map(|duration| format!("{}s", duration.as_secs_f64()).into())
                 .map_err(|_| "a duration, such as 30s or 5m"),
             "Timestamp" => check(
-                DateTime::parse_from_rfc3339(&text).is_ok(),
+                tandem_model::parse_rfc3339(&text).is_some(),
                 "a time, such as 2026-03-01T14:00:00Z",
             ),
             _ => check(value.is_object(), OBJECT),

@@ -1,10 +1,9 @@
 //! Reads the fields that the requests for past revisions share.
 
-use chrono::DateTime;
 use tandem_api_base::{ApiError, Code};
 use tandem_control_plane::JournalError;
 use tandem_control_plane::history::{Filter, History, ObjectKey, ObjectKind, Order};
-use tandem_model::{Revision, Timestamp};
+use tandem_model::{Revision, Timestamp, parse_rfc3339};
 
 const DEFAULT_LIMIT: usize = 100;
 const MAX_LIMIT: usize = 1_000;
@@ -92,14 +91,9 @@ pub(super) fn point(
 /// Reads a point that is not a revision.
 pub(super) fn time(field: &'static str, text: &str) -> Result<Timestamp, ApiError> {
     let remedy = "write a revision such as 42, or a time such as 2026-03-01T14:00:00Z";
-    let time = DateTime::parse_from_rfc3339(text).map_err(|_| invalid(field, text, remedy))?;
+    let time = parse_rfc3339(text).ok_or_else(|| invalid(field, text, remedy))?;
     // Times outside the range of a timestamp are clamped: they lie before or after all revisions.
-    let nanos = time
-        .to_utc()
-        .max(DateTime::UNIX_EPOCH)
-        .timestamp_nanos_opt();
-    let unix_nanos = nanos.map_or(u64::MAX, i64::unsigned_abs);
-    Ok(Timestamp { unix_nanos })
+    Ok(Timestamp::clamped(time))
 }
 
 /// Fails if a compaction has dropped the entry of this revision, so that a list never has a silent gap.

@@ -4,7 +4,6 @@
 //! refuses a plan with such parts, and `Plan::lenient` records anyway. A *notice* is a remark that clients see in the
 //! recording's `details`.
 
-use chrono::DateTime;
 use tandem_api_base::ApiError;
 use tandem_model::{SocketUrl, TrackId, attribute};
 use tandem_recorder::{Bucket, Format, Labels, Layout, Request, SampleRate};
@@ -174,7 +173,7 @@ impl Plan {
         labels
             .notices
             .extend(unsupported.into_iter().map(|(_, text)| text));
-        let now = DateTime::from_timestamp_nanos(tandem_telemetry::now().unix_nanos.cast_signed());
+        let now = tandem_telemetry::now().instant();
         let values = [
             ("room_name", request.room.as_str()),
             ("room_id", &labels.room_sid),
@@ -183,9 +182,9 @@ impl Plan {
             ("track_type", "audio"),
             ("track_source", "microphone"),
             ("call_id", &labels.call),
-            ("date", &now.format("%Y-%m-%d").to_string()),
-            ("time", &now.format("%Y-%m-%dT%H%M%S").to_string()),
-            ("utc", &now.format("%Y%m%d%H%M%S%3f").to_string()),
+            ("date", &now.strftime("%Y-%m-%d").to_string()),
+            ("time", &now.strftime("%Y-%m-%dT%H%M%S").to_string()),
+            ("utc", &now.strftime("%Y%m%d%H%M%S%3f").to_string()),
         ];
         request.stem = expand(&request.stem, &values);
         request

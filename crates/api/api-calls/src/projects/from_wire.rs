@@ -1,9 +1,12 @@
 //! Reads the requests for projects.
 
-use chrono::{Datelike as _, NaiveDate};
+use jiff::civil::Date;
 use tandem_api_base::ApiError;
 use tandem_catalog::{ProjectCatalog, ProjectUpdate};
-use tandem_model::{LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId, with_project_limits};
+use tandem_model::{
+    LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId, parse_day,
+    with_project_limits,
+};
 use tandem_settings::read_residency;
 use tandem_wire::admin as wire;
 
@@ -111,10 +114,10 @@ fn carrier(text: &str, operator: &ProjectCatalog) -> Result<TrunkId, ApiError> {
 }
 
 /// The first day of the month that a text names, or of the present one for an empty text.
-pub(super) fn month(text: &str, today: NaiveDate) -> Result<NaiveDate, ApiError> {
+pub(super) fn month(text: &str, today: Date) -> Result<Date, ApiError> {
     let first = match text {
-        "" => today.with_day(1),
-        text => format!("{text}-01").parse().ok(),
+        "" => Some(today.first_of_month()),
+        text => parse_day(&format!("{text}-01")),
     };
     first
         .filter(|first| (1970..=9999).contains(&first.year()))

@@ -7,7 +7,9 @@ mod usage;
 use std::ops::Range;
 use std::sync::Arc;
 
-use chrono::{DateTime, Months, NaiveDate, NaiveTime};
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use jiff::tz::Offset;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
@@ -194,9 +196,9 @@ impl ProjectService {
     ) -> Outcome<wire::ProjectUsage> {
         let first = from_wire::month(&request.month, today())?;
         let mut usage = self
-            .usage(context, &request.id, first..first + Months::new(1))
+            .usage(context, &request.id, first..first.saturating_add(1.month()))
             .await?;
-        usage.month = first.format(MONTH_FORMAT).to_string();
+        usage.month = first.strftime(MONTH_FORMAT).to_string();
         usage
             .problems
             .extend(self.usage.expiry(unix_seconds(first)));
@@ -211,7 +213,7 @@ impl ProjectService {
         &self,
         context: &Context,
         id: &str,
-        days: Range<NaiveDate>,
+        days: Range<Date>,
     ) -> Result<wire::ProjectUsage, ApiError> {
         context.caller.check(Grant::SipRead)?;
         let id = self.id_of(id)?;
@@ -282,16 +284,16 @@ fn secret_not_shown(id: ProjectId) -> ApiError {
 
 /// The date in UTC.
 #[must_use]
-pub fn today() -> NaiveDate {
-    let nanos = i64::try_from(tandem_telemetry::now().unix_nanos).unwrap_or(i64::MAX);
-    DateTime::from_timestamp_nanos(nanos).date_naive()
+pub fn today() -> Date {
+    Offset::UTC
+        .to_datetime(tandem_telemetry::now().instant())
+        .date()
 }
 
 /// The beginning of a day; 0 before 1970.
-fn unix_seconds(day: NaiveDate) -> u64 {
-    day.and_time(NaiveTime::MIN)
-        .and_utc()
-        .timestamp()
+fn unix_seconds(day: Date) -> u64 {
+    tandem_model::start_of_day(day)
+        .as_second()
         .try_into()
         .unwrap_or(0)
 }

@@ -61,8 +61,8 @@ fn signed(seed: u8, key_id: &str, changes: &Value) -> String {
     format!("{text}.{signature}")
 }
 
-fn at(seconds: i64) -> DateTime<Utc> {
-    DateTime::from_timestamp(seconds, 0).expect("a time")
+fn at(seconds: i64) -> Timestamp {
+    Timestamp::from_second(seconds).expect("a time")
 }
 
 fn verify(changes: &Value) -> Result<Person, Refusal> {

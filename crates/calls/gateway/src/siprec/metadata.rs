@@ -29,9 +29,7 @@ pub(super) fn snapshot(call: &RecordedCall<'_>, now: Timestamp) -> String {
         None => "sip:anonymous@anonymous.invalid".to_owned(),
     };
     let own = address_of_record(call.own_number, call.flow.advertised.ip());
-    let time =
-        chrono::DateTime::from_timestamp_nanos(i64::try_from(now.unix_nanos).unwrap_or(i64::MAX));
-    let time = time.format("%Y-%m-%dT%H:%M:%S%.3fZ");
+    let time = format!("{:.3}", now.instant());
     let [session, peer_id, own_id, from_peer, to_peer] = std::array::from_fn(|_| uuid());
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>

@@ -5,7 +5,7 @@
 
 use std::num::{NonZeroU32, NonZeroU64};
 
-use chrono::{DateTime, SecondsFormat, Utc};
+use jiff::Timestamp;
 use tandem_wire::admin::Call;
 
 use super::quality::Quality;
@@ -75,8 +75,8 @@ pub(super) fn columns(all_projects: bool) -> Vec<CsvColumn<Call>> {
 }
 
 /// All times have the same length, so that they sort as texts.
-fn time(time: Option<DateTime<Utc>>) -> String {
-    let text = time.map(|time| time.to_rfc3339_opts(SecondsFormat::Millis, true));
+fn time(time: Option<Timestamp>) -> String {
+    let text = time.map(|time| format!("{time:.3}"));
     text.unwrap_or_default()
 }
 

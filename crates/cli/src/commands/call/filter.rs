@@ -1,7 +1,7 @@
 //! The options that select calls.
 
-use chrono::{DateTime, Utc};
 use clap::Args;
+use jiff::Timestamp;
 use tandem_wire::admin::ListCallsRequest;
 
 use crate::CliError;
@@ -14,10 +14,10 @@ use crate::names::{NameOrId, Named};
 pub(super) struct Filter {
     /// Omit calls that ended before this age, date in UTC or time, such as 24h or 2026-03-01
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    since: Option<DateTime<Utc>>,
+    since: Option<Timestamp>,
     /// Omit calls that started after this age, date or time
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    until: Option<DateTime<Utc>>,
+    until: Option<Timestamp>,
     /// Only calls from or to this number: its beginning with a leading +, and else any part
     #[arg(long)]
     number: Option<String>,

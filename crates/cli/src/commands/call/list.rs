@@ -5,8 +5,8 @@ use std::collections::HashSet;
 use std::io::Write;
 use std::num::NonZeroU32;
 
-use chrono::{DateTime, TimeDelta, Utc};
 use clap::Args;
+use jiff::{SignedDuration, Timestamp};
 use serde_json::Value;
 use tandem_wire::admin::{Call, ListCallsRequest, ListCallsResponse};
 
@@ -27,7 +27,7 @@ use crate::view::{View, poll};
 /// The size of the page if only one is printed.
 const DEFAULT_LIMIT: u32 = 100;
 /// Polls overlap by this time, so that no call of a node with a slow clock is missed.
-const CLOCK_SKEW: TimeDelta = TimeDelta::seconds(5);
+const CLOCK_SKEW: SignedDuration = SignedDuration::from_secs(5);
 
 const COLUMNS: &[Column<Call>] = &[
     ("ID", |call| Cell::text(&call.call_id)),
@@ -238,7 +238,7 @@ fn follow(
     }
 }
 
-fn last_change(call: &Call) -> Option<DateTime<Utc>> {
+fn last_change(call: &Call) -> Option<Timestamp> {
     time(&call.ended_at)
         .or_else(|| time(&call.answered_at))
         .or_else(|| time(&call.started_at))
@@ -247,10 +247,10 @@ fn last_change(call: &Call) -> Option<DateTime<Utc>> {
 /// The time since the answer; `None` for a call that was not answered.
 fn duration(call: &Call) -> Option<String> {
     let end = time(&call.ended_at).unwrap_or_else(now);
-    Some(span(end - time(&call.answered_at)?))
+    Some(span(end.duration_since(time(&call.answered_at)?)))
 }
 
 /// A record has an empty text for a time that the call has not reached.
-fn time(text: &str) -> Option<DateTime<Utc>> {
+fn time(text: &str) -> Option<Timestamp> {
     text.parse().ok()
 }

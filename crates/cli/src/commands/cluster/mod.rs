@@ -8,8 +8,8 @@ mod token;
 use std::io::Write;
 use std::time::{Duration, Instant};
 
-use chrono::TimeDelta;
 use clap::{Args, Subcommand};
+use jiff::SignedDuration;
 use serde::Serialize;
 use tandem_wire::admin::{
     ClusterDemoteRequest, ClusterInitRequest, ClusterMember, ClusterPromoteRequest,
@@ -450,7 +450,9 @@ fn signed_millis(millis: f32) -> String {
 }
 
 fn uptime(load: &NodeLoad) -> Option<String> {
-    TimeDelta::try_seconds(load.uptime_s?.cast_signed()).map(span)
+    Some(span(SignedDuration::from_secs(
+        load.uptime_s?.cast_signed(),
+    )))
 }
 
 fn disk_free(load: &NodeLoad) -> Option<String> {

@@ -1,6 +1,6 @@
 //! Turns the cluster's own health checks into lines, and adds the one that only a client can make.
 
-use chrono::TimeDelta;
+use jiff::SignedDuration;
 use tandem_wire::admin::{GetHealthRequest, GetHealthResponse, HealthProblem};
 
 use super::report::Check;
@@ -9,18 +9,20 @@ use crate::output::table::plain;
 use crate::{Client, ClientError, age};
 
 /// Clocks that follow NTP differ by much less.
-const MAX_SKEW: TimeDelta = TimeDelta::seconds(2);
+const MAX_SKEW: SignedDuration = SignedDuration::from_secs(2);
 
 pub(super) fn fetch(client: &Client) -> Result<Vec<Check>, ClientError> {
     let before = age::now();
     let health = client.call(&methods::GET_HEALTH, &GetHealthRequest::default())?;
     let time = health.time.and_then(age::from_timestamp).unwrap_or(before);
-    let least_skew = (time - age::now()).max(before - time);
+    let least_skew = time
+        .duration_since(age::now())
+        .max(before.duration_since(time));
     Ok(checks(&health, least_skew))
 }
 
 /// A line for each problem, and one for each subject that has none.
-fn checks(health: &GetHealthResponse, skew: TimeDelta) -> Vec<Check> {
+fn checks(health: &GetHealthResponse, skew: SignedDuration) -> Vec<Check> {
     let mut failed: Vec<_> = health
         .problems
         .iter()
@@ -29,7 +31,7 @@ fn checks(health: &GetHealthResponse, skew: TimeDelta) -> Vec<Check> {
     if skew > MAX_SKEW {
         let text = format!(
             "the clocks of the node and this machine differ by {} s: run `timedatectl set-ntp true` on both",
-            skew.num_seconds()
+            skew.as_secs()
         );
         failed.push(Check::new("clocks", Err(text)));
     }
@@ -54,7 +56,7 @@ fn checks(health: &GetHealthResponse, skew: TimeDelta) -> Vec<Check> {
 fn describe(problem: &HealthProblem) -> String {
     let mut details = Vec::new();
     if problem.count > 0 {
-        let age = age::span(TimeDelta::seconds(problem.age_seconds.into()));
+        let age = age::span(SignedDuration::from_secs(problem.age_seconds.into()));
         details.push(match problem.count {
             1 => format!("once, {age} ago"),
             count => format!("{count} times, last {age} ago"),

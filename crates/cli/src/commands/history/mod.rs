@@ -18,6 +18,6 @@ fn parse_point(text: &str) -> Result<String, String> {
         return Ok(text.to_owned());
     }
     age::parse_time(text)
-        .map(age::rfc3339)
+        .map(|time| time.to_string())
         .map_err(|remedy| format!("{remedy}, or a revision such as 42"))
 }

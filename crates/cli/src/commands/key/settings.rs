@@ -1,6 +1,5 @@
 //! The options that `key create` and `key update` share.
 
-use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
 use clap::Args;
 use tandem_wire::admin::{
     CreateKeyRequest, KeyLimitList, KeyLimits, KeyLimitsUpdate, UpdateKeyRequest,
@@ -8,7 +7,7 @@ use tandem_wire::admin::{
 use tandem_wire::well_known::Timestamp;
 
 use crate::CliError;
-use crate::age::{now, parse_duration, to_timestamp};
+use crate::age::{now, parse_date_or_time, parse_duration, to_timestamp};
 use crate::client::Connection;
 use crate::names::{NameOrId, Named};
 
@@ -61,7 +60,7 @@ pub(super) struct Settings {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Expiry {
     Never,
-    At(DateTime<Utc>),
+    At(jiff::Timestamp),
 }
 
 impl Settings {
@@ -155,16 +154,8 @@ fn parse_expiry(text: &str) -> Result<Expiry, String> {
     if text == "never" {
         return Ok(Expiry::Never);
     }
-    let date = || {
-        Some(
-            text.parse::<NaiveDate>()
-                .ok()?
-                .and_time(NaiveTime::MIN)
-                .and_utc(),
-        )
-    };
-    let after = || now().checked_add_signed(TimeDelta::from_std(parse_duration(text).ok()?).ok()?);
-    let time = text.parse().ok().or_else(date).or_else(after);
+    let after = || now().checked_add(parse_duration(text).ok()?).ok();
+    let time = parse_date_or_time(text).or_else(after);
     time.map(Expiry::At).ok_or_else(|| {
         "write a duration such as 30d, a time such as 2027-03-01T14:00:00Z, or never".to_owned()
     })

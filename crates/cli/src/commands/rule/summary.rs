@@ -57,7 +57,7 @@ fn menu(menu: &MenuPolicy) -> String {
 /// cannot be closed.
 pub(super) fn hours(rule: &DispatchRuleSpec) -> Option<String> {
     let policy = rule.attributes.hours_policy()?;
-    let state = if policy.is_open(now()) {
+    let state = if policy.is_open(Timestamp::clamped(age::now())) {
         "open"
     } else {
         "closed"
@@ -74,11 +74,4 @@ pub(super) fn hours(rule: &DispatchRuleSpec) -> Option<String> {
         .map(|(hours, zone)| format!(" ({hours}, {zone})"))
         .unwrap_or_default();
     Some(format!("{state} {cause}{schedule}"))
-}
-
-fn now() -> Timestamp {
-    let nanos = age::now().timestamp_nanos_opt().unwrap_or_default();
-    Timestamp {
-        unix_nanos: nanos.try_into().unwrap_or_default(),
-    }
 }

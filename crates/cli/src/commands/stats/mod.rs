@@ -5,8 +5,8 @@ mod table;
 
 use std::io::Write;
 
-use chrono::{DateTime, Utc};
 use clap::Args;
+use jiff::Timestamp;
 use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
 
 use self::row::{CSV_COLUMNS, CSV_FAILOVER, CSV_PROJECT, Row};
@@ -29,10 +29,10 @@ pub struct StatsArgs {
     by: Option<String>,
     /// Count calls that began at this age, date in UTC or time, or later [default: 24h before --until]
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    since: Option<DateTime<Utc>>,
+    since: Option<Timestamp>,
     /// Count calls that began before this age, date or time [default: now]
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
-    until: Option<DateTime<Utc>>,
+    until: Option<Timestamp>,
     /// Print a row for each step of this length that has calls, such as 5m, 1h or 1d; steps are in UTC
     #[arg(long, value_name = "DURATION", value_parser = parse_step)]
     step: Option<u32>,

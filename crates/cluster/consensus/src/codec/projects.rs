@@ -53,8 +53,10 @@ fn encode_project(project: &Project) -> wire::Project {
 
 fn decode_project(project: wire::Project) -> Parsed<Project> {
     let mut limits = decode_limits(&project);
-    limits.speech.transcription = decode_access(project.transcription.as_deref(), "project.transcription")?;
-    limits.speech.speech_server = decode_access(project.speech_server.as_deref(), "project.speech_server")?;
+    limits.speech.transcription =
+        decode_access(project.transcription.as_deref(), "project.transcription")?;
+    limits.speech.speech_server =
+        decode_access(project.speech_server.as_deref(), "project.speech_server")?;
     let spec = ProjectSpec {
         name: project.name.into(),
         state: required(ProjectState::of_name(&project.state), "project.state")?,
@@ -91,7 +93,10 @@ fn encode_access(access: ServerAccess) -> Option<String> {
 }
 
 fn decode_access(name: Option<&str>, field: &'static str) -> Parsed<ServerAccess> {
-    required(name.map_or(Some(ServerAccess::default()), ServerAccess::from_name), field)
+    required(
+        name.map_or(Some(ServerAccess::default()), ServerAccess::from_name),
+        field,
+    )
 }
 
 /// The field of a limit. An optional one is absent while the limit has its default, so that a new limit changes neither

@@ -1,6 +1,6 @@
 //! Dates, times of day and durations.
 
-use chrono::{Month, NaiveDate};
+use jiff::civil;
 use regex_lite::Captures;
 
 use super::numbers::{counted, with_ordinal_suffix};
@@ -8,14 +8,14 @@ use super::rule::{Rule, group};
 use crate::Language;
 
 /// Checks the day of a date, whose year may be unknown.
-const LEAP_YEAR: i32 = 2000;
+const LEAP_YEAR: i16 = 2000;
 
 /// The fields that a text has.
 #[derive(Default)]
 struct Date<'a> {
     year: Option<&'a str>,
-    month: Option<Month>,
-    day: Option<u32>,
+    month: Option<i8>,
+    day: Option<u8>,
 }
 
 impl<'a> Date<'a> {
@@ -35,26 +35,33 @@ impl<'a> Date<'a> {
             match field[0] {
                 _ if value.starts_with('?') => {}
                 b'y' if matches!(value.len(), 2 | 4) => date.year = Some(value),
-                b'm' => date.month = Some(Month::try_from(value.parse::<u8>().ok()?).ok()?),
+                b'm' => date.month = Some(value.parse().ok()?),
                 b'd' => date.day = Some(value.parse().ok()?),
                 _ => return None,
             }
         }
-        let month = date.month.unwrap_or(Month::January).number_from_month();
-        NaiveDate::from_ymd_opt(LEAP_YEAR, month, date.day.unwrap_or(1)).map(|_| date)
+        let day = date.day.unwrap_or(1).try_into().ok()?;
+        civil::Date::new(LEAP_YEAR, date.month.unwrap_or(1), day).ok()?;
+        Some(date)
     }
 
     fn reading(&self, language: &Language) -> String {
         let day = self.day.map(u64::from).map(with_ordinal_suffix);
-        let month = self.month.as_ref().map(Month::name);
+        let month = self
+            .month
+            .map(|month| month_name(civil::date(LEAP_YEAR, month, 1)));
         let separator = if day.is_some() { ", " } else { " " };
         let day_and_month = match (day, month) {
             (Some(day), Some(month)) if language.is_american() => Some(format!("{month} {day}")),
             (Some(day), Some(month)) => Some(format!("{day} of {month}")),
-            (day, month) => day.or_else(|| month.map(str::to_owned)),
+            (day, month) => day.or(month),
         };
         Vec::from_iter(day_and_month.as_deref().into_iter().chain(self.year)).join(separator)
     }
+}
+
+fn month_name(day: civil::Date) -> String {
+    day.strftime("%B").to_string()
 }
 
 pub(super) fn rules() -> Vec<Rule> {
@@ -71,10 +78,10 @@ pub(super) fn rules() -> Vec<Rule> {
         Rule::new(
             r"\b(Jan|Feb|Mar|Apr|Jun|Jul|Aug|Sep|Oct|Nov|Dec)t?\.? (\d\d?)(?:st|nd|rd|th)?\b",
             |found, _| {
-                let month: Month = found[1].parse().ok()?;
+                let first = format!("{LEAP_YEAR} {} 1", &found[1]);
                 Some(format!(
                     "{} {}",
-                    month.name(),
+                    month_name(civil::Date::strptime("%Y %b %d", first).ok()?),
                     with_ordinal_suffix(found[2].parse().ok()?)
                 ))
             },
