@@ -18,5 +18,5 @@ async def main(runner):
 
 
 use_build("debug")
-with Runner("tests/bots/run", TESTS, max_repeated=len(TESTS)) as runner:
+with Runner("tests/bots/run", TESTS, max_repeated=1) as runner:
     run_main(main(runner))

@@ -2,6 +2,7 @@
 
 mod attributes;
 mod cycles;
+mod gateway;
 mod licences;
 mod links;
 mod names;

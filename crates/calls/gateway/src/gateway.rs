@@ -1,5 +1,7 @@
 //! Routes SIP events, commands and timers to calls, and to the features that have state of their own.
 
+mod timers;
+
 use std::net::IpAddr;
 use std::sync::{Arc, MutexGuard};
 use std::time::Instant;
@@ -15,17 +17,17 @@ use tandem_tasks::contain_panic;
 
 use crate::auth::guessing::DelayedRequests;
 use crate::auth::{Authenticator, SharedAuth, StaleCredentials};
-use crate::call::failover::{Failover, hand_over, save, unanswered};
+use crate::call::failover::{Failover, hand_over};
 use crate::call::inbound::intake;
 use crate::call::outbound::placing;
+use crate::call::ringing::Ringing;
 use crate::call::ringing::revocation::Revocations;
-use crate::call::ringing::{Ringing, revocation};
 use crate::call::table::CallTable;
 use crate::call::transfer::pending::{self, PendingTransfers};
 use crate::call::transfer::{refer_in, replaces};
 use crate::call::wait::fallback_call;
 use crate::call::wait::fallback_call::FallbackCalls;
-use crate::call::{CallContext, LiveCall, failover, ringing, route};
+use crate::call::{CallContext, failover, ringing, route};
 use crate::command::GatewayCommand;
 use crate::config::GatewayConfig;
 use crate::edge::Edge;
@@ -34,7 +36,7 @@ use crate::login::CallSource;
 use crate::panic_throttle::{Culprit, PANIC_STATUS};
 use crate::pending_byes::PendingByes;
 use crate::phones::Phones;
-use crate::phones::lookups::{Lookups, NextStep};
+use crate::phones::lookups::Lookups;
 use crate::relay;
 use crate::services::Services;
 use crate::shared::Shared;
@@ -505,48 +507,7 @@ impl TransactionUser for Gateway {
     }
 
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
-        if let Some(mut monitor) = self.own_trunk_monitor() {
-            monitor.handle_timeout(endpoint, now);
-        }
-        // Too many answered calls wait for their ACK, so the oldest give up before the usual 32 s.
-        while let Some(invite) = self.calls.unconfirmed().pop_due(now) {
-            endpoint.abandon(invite);
-            route::ack_timeout(invite, &mut self.context(endpoint, now));
-        }
-        while let Some((tx, message, flow)) = self.delayed.pop_due(now) {
-            let request = IncomingRequest {
-                tx,
-                message: &message,
-                flow,
-            };
-            self.for_request(tx, flow, endpoint, now, |gateway, endpoint| {
-                gateway.serve_request(request, endpoint, now)
-            });
-        }
-        for waiting in self.lookups.take_ready(now) {
-            let request = waiting.request();
-            let resume = |gateway: &mut Self, endpoint: &mut Endpoint| match waiting.next() {
-                NextStep::Register(account) => gateway
-                    .phones
-                    .finish_register(request, account, endpoint, now),
-                NextStep::Subscribe(account) => gateway
-                    .phones
-                    .finish_subscribe(request, account, endpoint, now),
-                NextStep::Invite => gateway.serve_request(request, endpoint, now),
-            };
-            self.for_request(request.tx, request.flow, endpoint, now, resume);
-        }
-        self.phones.handle_timeout(endpoint, now);
-        self.byes.handle_timeout(endpoint, now);
-        let cx = &mut self.context(endpoint, now);
-        revocation::end_revoked(cx);
-        ringing::refuse_loops(cx);
-        save::save_due(cx);
-        unanswered::handle_timeout(cx);
-        cx.siprec.handle_timeout(cx.endpoint, now);
-        while let Some(slot) = cx.calls.pop_due(now) {
-            cx.with_call(slot, LiveCall::handle_timeout);
-        }
+        timers::handle_timeout(self, endpoint, now);
     }
 
     fn knows(&self, peer: IpAddr) -> bool {
@@ -562,22 +523,6 @@ impl TransactionUser for Gateway {
     }
 
     fn poll_timeout(&self) -> Option<Instant> {
-        [
-            self.calls.poll_timeout(),
-            self.phones.poll_timeout(),
-            self.lookups.poll_timeout(),
-            self.byes.poll_timeout(),
-            // A thread without calls has nothing to revoke, and need not wake up for the check.
-            (!self.calls.is_empty()).then(|| self.revocations.due_at()),
-            self.failover.poll_timeout(),
-            self.ringing.poll_timeout(),
-            self.siprec.poll_timeout(),
-            self.delayed.poll_timeout(),
-            self.own_trunk_monitor()
-                .and_then(|monitor| monitor.poll_timeout()),
-        ]
-        .into_iter()
-        .flatten()
-        .min()
+        timers::poll_timeout(self)
     }
 }

@@ -22,7 +22,7 @@ function standbysOf({standby_node_ids: nodes, has_other_region}: CallProtection)
 }
 
 function factsOf(call: Call) {
-  const after = (at?: string) => at && `After ${seconds((Date.parse(at) - Date.parse(call.started_at)) / 1000)}`;
+  const after = (at?: string | null) => at && `After ${seconds((Date.parse(at) - Date.parse(call.started_at)) / 1000)}`;
   return {
     Direction: capitalized(call.direction),
     Started: dateAndTime(call.started_at),

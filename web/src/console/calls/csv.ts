@@ -1,12 +1,12 @@
 // Calls as CSV, exactly as `tandem call list -o csv` writes them: see csv_columns.rs and rows.rs in crates/cli.
 import type {Call} from "../api/messages";
 
-type Cell = string | number | boolean | undefined;
+type Cell = string | number | boolean | null | undefined;
 
 /** A spreadsheet may drop spaces and quotes before a sign, and some also take the full-width signs. */
 const FORMULA = /^\p{Cc}|^[\s\p{Cc}"]*[=+\-@＝＋－＠]/u;
 
-const time = (at?: string) => at && new Date(at).toISOString();
+const time = (at?: string | null) => at && new Date(at).toISOString();
 /** A record has 0 for no score. */
 const score = (mos?: number) => (mos ? mos.toFixed(2) : "");
 /** A peer may report more lost packets than it was sent. */

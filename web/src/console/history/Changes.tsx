@@ -15,6 +15,7 @@ const ACTIONS = {
 /** A rollback may change every object of the catalog. */
 const MAX_SHOWN_CHANGES = 100;
 
+const actionOf = (change: ObjectChange) => ACTIONS[change.action as keyof typeof ACTIONS];
 const kindOf = (change: ObjectChange) => change.kind.replaceAll("_", " ");
 
 /** Whether a change is a download, an erasure or a compaction, which changes no setting and cannot be undone. */
@@ -38,11 +39,11 @@ export function summarize({changes, changes_left_out}: HistoryEntry) {
   }
   if (changes.length > 1) return `Changed ${count(changes.length + changes_left_out, "object")}`;
   const [change] = changes;
-  return `${ACTIONS[change.action].done} ${kindOf(change)} ${change.name || change.id}`.trimEnd();
+  return `${actionOf(change).done} ${kindOf(change)} ${change.name || change.id}`.trimEnd();
 }
 
 function Change({change, isPlan}: {change: ObjectChange; isPlan?: boolean}) {
-  const {tone, planned, done} = ACTIONS[change.action];
+  const {tone, planned, done} = actionOf(change);
   return (
     <div class="diff">
       <div class="actions">

@@ -69,6 +69,7 @@ export function linksFrom(first: Settings, rules: Settings[]) {
         next_rule_id: next?.sip_dispatch_rule_id ?? "",
         next_rule_name: next ? nameOf(next) : "",
         destination: next ? destinationOf(next) : own,
+        is_closed_now: false,
       });
     }
   }

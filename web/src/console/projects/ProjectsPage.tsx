@@ -29,13 +29,13 @@ async function update(id: string, settings: object, comment: string) {
 
 /** Shows the settings to those who cannot edit them, such as the customer. */
 function SettingsDialog({project, onClose}: {project: Project; onClose(): void}) {
-  const limits = Object.entries(LIMITS).map(([name, label]) => [
-    label,
-    project.limits[name] ? number(project.limits[name]) : "No limit",
-  ]);
+  const limits = Object.entries(LIMITS).map(([name, label]) => {
+    const limit = project.limits[name as keyof typeof LIMITS];
+    return [label, limit ? number(limit) : "No limit"];
+  });
   const facts = {
     "Reserved numbers": project.numbers.join(", "),
-    "Own trunks": OWN_TRUNKS[project.own_trunks],
+    "Own trunks": OWN_TRUNKS[project.own_trunks as keyof typeof OWN_TRUNKS],
     "SIP domain": project.domain,
     Regions: project.regions.join(", "),
     ...Object.fromEntries(limits),

@@ -14,6 +14,37 @@ pub(crate) const MESSAGES_FILE: &str = "web/src/console/api/generated/messages.t
 const HEADER: &str = "// Generated from proto/ by `cargo xtask generate`.\n";
 const ADMIN: &str = "tandem.admin.v1.Admin";
 
+/// The fields with a message that a node always sets, by their messages. Proto3 cannot say that.
+const ALWAYS_SET: &[(&str, &[&str])] = &[
+    ("CallStatsGroup", &["stats"]),
+    ("CallStatsStep", &["start_time", "stats"]),
+    ("ChangedCall", &["before", "after"]),
+    ("CreateKeyResponse", &["key"]),
+    ("CreateProjectResponse", &["project"]),
+    ("GetCallStatsResponse", &["since", "until"]),
+    ("HistoryEntry", &["recorded_at"]),
+    ("Key", &["limits"]),
+    ("NodeCertificate", &["expires_at"]),
+    ("NumberRule", &["destination"]),
+    ("Project", &["limits"]),
+    (
+        "ProjectUsage",
+        &[
+            "inbound",
+            "outbound",
+            "lent_carriers",
+            "own_carriers",
+            "extensions",
+            "unclassified",
+        ],
+    ),
+    ("RuleLink", &["destination"]),
+    ("SIPContact", &["refreshed_at", "expires_at"]),
+    ("SIPPresence", &["messages"]),
+    ("UsagePart", &["inbound", "outbound"]),
+    ("WebhookEvent", &["created_at"]),
+];
+
 /// A constant for each method.
 pub(crate) fn rust_methods(pool: &DescriptorPool) -> String {
     let mut code = HEADER.to_owned();
@@ -107,12 +138,16 @@ impl Interfaces {
 
     fn field(&mut self, field: &FieldDescriptor) -> String {
         let name = field.name();
+        let is_always_set = ALWAYS_SET.iter().any(|(message, fields)| {
+            *message == field.parent_message().name() && fields.contains(&name)
+        });
         match field.kind() {
             Kind::Message(entry) if field.is_map() => {
                 let value = self.type_of(entry.map_entry_value_field().kind());
                 format!("  {name}: Record<string, {value}>;\n")
             }
             kind if field.is_list() => format!("  {name}: Array<{}>;\n", self.type_of(kind)),
+            kind if is_always_set => format!("  {name}: {};\n", self.type_of(kind)),
             // An unset message is written as `null`, as LiveKit does. Other unset fields are left out.
             kind @ Kind::Message(_) => format!("  {name}?: {} | null;\n", self.type_of(kind)),
             kind if field.supports_presence() => format!("  {name}?: {};\n", self.type_of(kind)),

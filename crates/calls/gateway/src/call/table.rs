@@ -158,10 +158,10 @@ impl CallTable {
     }
 
     pub(crate) fn poll_timeout(&self) -> Option<Instant> {
-        self.deadlines
-            .earliest()
-            .into_iter()
-            .chain(self.unconfirmed.poll_timeout())
-            .min()
+        self.deadlines.earliest()
+    }
+
+    pub(crate) fn poll_unconfirmed(&self) -> Option<Instant> {
+        self.unconfirmed.poll_timeout()
     }
 }

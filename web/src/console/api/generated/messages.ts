@@ -307,15 +307,15 @@ export interface CallStats {
 export interface CallStatsGroup {
   key: string;
   name: string;
-  stats?: CallStats | null;
+  stats: CallStats;
   steps: Array<CallStatsStep>;
   project: string;
   application: string;
 }
 
 export interface CallStatsStep {
-  start_time?: string | null;
-  stats?: CallStats | null;
+  start_time: string;
+  stats: CallStats;
 }
 
 export interface CallTrace {
@@ -363,8 +363,8 @@ export interface ChangedCall {
   to: string;
   source: string;
   changes: Array<string>;
-  before?: CallRouting | null;
-  after?: CallRouting | null;
+  before: CallRouting;
+  after: CallRouting;
   project: string;
 }
 
@@ -461,12 +461,12 @@ export interface CreateJoinTokenResponse {
 }
 
 export interface CreateKeyResponse {
-  key?: Key | null;
+  key: Key;
   secret: string;
 }
 
 export interface CreateProjectResponse {
-  project?: Project | null;
+  project: Project;
   secret: string;
 }
 
@@ -698,8 +698,8 @@ export interface GetCallFeedResponse {
 }
 
 export interface GetCallStatsResponse {
-  since?: string | null;
-  until?: string | null;
+  since: string;
+  until: string;
   total?: CallStatsGroup | null;
   groups: Array<CallStatsGroup>;
   groups_left_out: number;
@@ -778,7 +778,7 @@ export interface HealthSubject {
 export interface HistoryEntry {
   revision: Int64;
   event_id: string;
-  recorded_at?: string | null;
+  recorded_at: string;
   actor: string;
   identity: string;
   source: string;
@@ -852,7 +852,7 @@ export interface Key {
   id: string;
   description: string;
   role: string;
-  limits?: KeyLimits | null;
+  limits: KeyLimits;
   expires_at?: string | null;
   signs: boolean;
   state: string;
@@ -1086,7 +1086,7 @@ export interface MuteRoomTrackResponse {
 
 export interface NodeCertificate {
   authority: string;
-  expires_at?: string | null;
+  expires_at: string;
 }
 
 export interface NodeLoad {
@@ -1124,7 +1124,7 @@ export interface NumberRouting {
 export interface NumberRule {
   rule_id: string;
   rule_name: string;
-  destination?: RuleDestination | null;
+  destination: RuleDestination;
   condition: string;
   links: Array<RuleLink>;
   has_more_links: boolean;
@@ -1291,7 +1291,7 @@ export interface Project {
   numbers: Array<string>;
   carriers: Array<string>;
   regions: Array<string>;
-  limits?: ProjectLimits | null;
+  limits: ProjectLimits;
   first_key: string;
   created_at?: string | null;
   updated_at?: string | null;
@@ -1323,13 +1323,13 @@ export interface ProjectLimits {
 export interface ProjectUsage {
   id: string;
   month: string;
-  inbound?: DirectionUsage | null;
-  outbound?: DirectionUsage | null;
+  inbound: DirectionUsage;
+  outbound: DirectionUsage;
   problems: Array<string>;
-  lent_carriers?: UsagePart | null;
-  own_carriers?: UsagePart | null;
-  extensions?: UsagePart | null;
-  unclassified?: UsagePart | null;
+  lent_carriers: UsagePart;
+  own_carriers: UsagePart;
+  extensions: UsagePart;
+  unclassified: UsagePart;
   transcription_seconds: Int64;
   speech_characters: Int64;
 }
@@ -1515,7 +1515,7 @@ export interface RuleLink {
   condition: string;
   next_rule_id: string;
   next_rule_name: string;
-  destination?: RuleDestination | null;
+  destination: RuleDestination;
   is_closed_now: boolean;
 }
 
@@ -1605,8 +1605,8 @@ export interface SIPContact {
   transport: string;
   user_agent: string;
   node_id: Int64;
-  refreshed_at?: string | null;
-  expires_at?: string | null;
+  refreshed_at: string;
+  expires_at: string;
 }
 
 export interface SIPDispatchRule {
@@ -1749,7 +1749,7 @@ export interface SIPPresence {
   registered: boolean;
   busy: boolean;
   contacts: Array<SIPContact>;
-  messages?: MessageCounts | null;
+  messages: MessageCounts;
 }
 
 export interface SIPRegistration {
@@ -2039,8 +2039,8 @@ export interface Usage {
 }
 
 export interface UsagePart {
-  inbound?: DirectionUsage | null;
-  outbound?: DirectionUsage | null;
+  inbound: DirectionUsage;
+  outbound: DirectionUsage;
 }
 
 export interface Utterance {

@@ -2,11 +2,10 @@
 //!
 //! The *matcher* finds the trunk and the dispatch rule of a call. Unless it is refused, an INVITE takes these steps:
 //!
-//! 1. `handle_invite` checks that the gateway takes calls, and asks the matcher.
+//! 1. `handle_invite` runs the checks that need no rule (`checks.rs`), and asks the matcher.
 //! 2. If an account or the trunk requires a password, the INVITE is challenged. With the password, the matcher is asked
 //!    again.
-//! 3. `admit` checks the verdict, the regions that the call must stay in, and the source's *share* of the node's
-//!    capacity.
+//! 3. `admit` checks the verdict, and runs the other checks.
 //! 4. `prepare` reads the offer, counts the call for its quota, and reserves an RTP port.
 //! 5. `begin` creates the record and the call.
 //!
@@ -14,28 +13,26 @@
 //! ACK. The attempts of a *flood* are too many to be logged and recorded like others.
 
 mod account;
+mod checks;
 mod claim;
 mod numbers;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use tandem_call::{Call, CallConfig, InboundCall, Input};
+use tandem_call::{Call, CallConfig, InboundCall};
 use tandem_call_log::CallRecord;
 use tandem_dispatch::{
-    Attempt, BuiltInRule, Decision, HiddenParty, PinInput, Verdict, asserted_attributes,
-    header_rules,
+    Attempt, Decision, HiddenParty, PinInput, Verdict, asserted_attributes, header_rules,
 };
-use tandem_model::{
-    CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, Residency, RoutingPolicy, TrunkId,
-    attribute,
-};
+use tandem_model::{CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, TrunkId, attribute};
 use tandem_registrar_io::phones::DialogState;
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx, is_emergency_urn};
 use tandem_tasks::{contain_panic, fail_point};
 use tandem_telemetry::{instruments, spans};
 use tracing::Span;
 
+use self::checks::Matched;
 use crate::auth::{CredentialCheck, TrunkCredentials};
 use crate::call::inbound::routing::CallRouting;
 use crate::call::media::{CallMedia, trace};
@@ -44,15 +41,14 @@ use crate::call::spans::{CallSpans, note_decision};
 use crate::call::{CallContext, Inbound, NewCall, Side, authority};
 use crate::call_info::CallInfo;
 use crate::config::GatewayConfig;
-use crate::edge::call_shares::{Admission, Load, ShareRequest, TrustLevel};
+use crate::edge::call_shares::TrustLevel;
 use crate::panic_throttle::{Culprit, PANIC_STATUS};
 use crate::services::Services;
 use crate::sip::header_filter::HeaderFilter;
+use crate::sip::headers;
 use crate::sip::offer::{accept_invite, inbound_media, is_from_firefox};
 use crate::sip::remote_headers::RemoteHeaders;
 use crate::sip::request::{IncomingRequest, Refused, with_fields};
-use crate::sip::{evidence, headers};
-use crate::slot::Slot;
 use crate::stats::count_attempt;
 use crate::{project, record, toll};
 
@@ -132,14 +128,8 @@ fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
     if intake.is_project_provisional {
         return intake.challenge_for_project(cx);
     }
-    let overload = || cx.overload().filter(|_| !intake.may_be_emergency(cx));
-    if let Some(reason) = cx.unavailable().or_else(overload) {
-        return intake.refuse(None, &try_later(reason, cx.config), cx);
-    }
-    let culprit = Culprit::from_peer(intake.project(), invite.flow.peer.ip());
-    if cx.shared.panics().is_throttled(culprit, cx.now) && !intake.may_be_emergency(cx) {
-        // With Retry-After, a carrier would keep the calls of other projects away too (RFC 3261 §21.5.4).
-        return intake.refuse(None, &Refused::new(503, ReasonCode::PanicLimit), cx);
+    if let Err(refused) = intake.check_before_matching(cx) {
+        return intake.refuse(None, &refused, cx);
     }
     let decision = intake.decide(None, cx.services);
     // Before the trunk's challenge, so that a phone is asked for its account's password and not for that of a trunk.
@@ -157,8 +147,9 @@ fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
         // The matcher checks no passwords. It names the trunk, and is asked again once that trunk's password is proved.
         Some(trunk) if decision.verdict == Verdict::Challenge => {
             // The regions come first, so that a gateway outside them keeps no trace of a challenged INVITE.
-            if intake.check_regions(&decision, cx).is_some()
-                && intake.authenticate(Some(&decision), &TrunkCredentials::of_inbound(trunk), cx)
+            if let Err(refused) = intake.regions(&decision, cx) {
+                intake.refuse(Some(&decision), &refused, cx);
+            } else if intake.authenticate(Some(&decision), &TrunkCredentials::of_inbound(trunk), cx)
             {
                 let decision = intake.decide(Some(&trunk.id), cx.services);
                 intake.admit(&decision, cx);
@@ -308,38 +299,14 @@ impl Intake<'_> {
                 return self.refuse(Some(decision), &refused, cx);
             }
         };
-        let is_emergency = BuiltInRule::of(rule.id.as_str()) == Some(BuiltInRule::Emergency);
-        // A full gateway has let the INVITE come this far because it claimed to be an emergency call.
-        if let Some(reason) = cx.overload().filter(|_| !is_emergency) {
-            return self.refuse(Some(decision), &try_later(reason, cx.config), cx);
-        }
-        let Some(residency) = self.check_regions(decision, cx) else {
-            return;
+        let matched = Matched {
+            decision,
+            rule,
+            asks_pin,
         };
-        self.info.residency = residency;
-        self.info.emergency = is_emergency.then(|| Box::new(evidence::of_emergency(self.invite)));
-        // After a PIN, or outside the rule's hours, another rule may take the call.
-        let is_final = !asks_pin && rule.spec.attributes.hours_policy().is_none();
-        let policy = rule.spec.attributes.routing_policy().filter(|_| is_final);
-        if let Some(status) = policy.and_then(RoutingPolicy::refuses_all) {
-            let refused = Refused::new(status, ReasonCode::RefusedByRule);
-            return self.refuse(Some(decision), &refused, cx);
-        }
-        let trunk = decision.trunk.as_deref();
-        let is_account = self.info.account.is_some();
-        if !asks_pin
-            && rule
-                .spec
-                .is_open_relay_for(trunk, self.flow.peer.ip(), is_account)
-        {
-            let refused = Refused::new(403, ReasonCode::OpenRelay);
-            return self.refuse(Some(decision), &refused, cx);
-        }
-        // Before `prepare`, so that a source beyond its share takes neither quota nor a port.
-        if !is_emergency && !self.check_share(decision, cx) {
-            return;
-        }
-        match self.prepare(decision.trunk.as_ref(), rule, cx) {
+        // Before `prepare`, so that a refused call takes neither quota nor a port.
+        let checked = self.check_after_matching(matched, cx);
+        match checked.and_then(|()| self.prepare(decision.trunk.as_ref(), rule, cx)) {
             Ok(prepared) => self.begin(decision, rule, asks_pin, prepared, cx),
             Err(refused) => self.refuse(Some(decision), &refused, cx),
         }
@@ -541,28 +508,6 @@ impl Intake<'_> {
         });
     }
 
-    /// The regions of the call, if it can stay within them here. Otherwise refuses the call.
-    fn check_regions(&self, decision: &Decision, cx: &mut CallContext<'_>) -> Option<Residency> {
-        match cx
-            .location()
-            .admit_inbound(self.project(), decision, &self.info)
-        {
-            Ok(residency) => Some(residency),
-            Err(breach) => {
-                let trunk = decision.trunk.as_ref().map(|trunk| trunk.id.as_str());
-                tracing::debug!(call = %self.id, trunk, %breach, "an INVITE cannot stay within its regions");
-                // After 503 the peer tries another gateway. With Retry-After it would also keep all other calls from this
-                // one (RFC 3261 §21.5.4).
-                self.refuse(
-                    Some(decision),
-                    &Refused::new(503, ReasonCode::OutsideRegions),
-                    cx,
-                );
-                None
-            }
-        }
-    }
-
     /// Applies the regions and the privacy of a refused INVITE's trunk and rule to its record and its trace.
     fn protect(&self, entry: &mut CallRecord, decision: Option<&Decision>, cx: &CallContext<'_>) {
         let Some(decision) = decision else {
@@ -584,41 +529,6 @@ impl Intake<'_> {
                 cx.services.capture.withhold(sip_call_id);
             }
         }
-    }
-
-    /// Makes room for a call within the share of its source. Otherwise refuses the call, and returns `false`.
-    fn check_share(&self, decision: &Decision, cx: &mut CallContext<'_>) -> bool {
-        let call = ShareRequest {
-            project: self.project(),
-            source: self.flow.peer.ip().into(),
-            trust_level: cx
-                .edge
-                .trust_level(self.flow.peer.ip(), decision.trunk.as_deref()),
-            sip_call_id: self.invite.call_id().unwrap_or_default(),
-            has_connection: self.flow.transport.is_reliable(),
-        };
-        let load = Load {
-            of_thread: cx.calls.len(),
-            of_node: cx.shared.calls(),
-            capacity: cx.config.max_calls,
-        };
-        let is_answered = |slot| {
-            cx.calls
-                .get(slot)
-                .is_some_and(|call| call.final_status == 200)
-        };
-        let status = match cx.edge.shares().decide(call, load, is_answered, cx.now) {
-            Admission::Admit => return true,
-            Admission::Replace(slot) => {
-                end_unconfirmed(slot, cx);
-                return true;
-            }
-            Admission::Refuse => 503,
-            Admission::Ignore => Refused::NO_RESPONSE,
-        };
-        let refused = Refused::new(status, ReasonCode::SourceLimit).with("Retry-After", "1");
-        self.refuse(Some(decision), &refused, cx);
-        false
     }
 
     /// Records and counts a refused INVITE, although it becomes no call.
@@ -716,19 +626,6 @@ pub(crate) fn call_config(
         max_duration: cx.config.max_duration_with(limits.max_call_duration),
         digit_timeout: cx.config.digit_timeout,
     }
-}
-
-/// Ends an unconfirmed call to make room for a new one.
-fn end_unconfirmed(slot: Slot, cx: &mut CallContext<'_>) {
-    cx.edge.shares().end_wait(slot);
-    cx.with_call(slot, |call, cx| {
-        let invite = call.side.received_invite();
-        call.feed(Input::AckTimedOut, cx);
-        if let Some(invite) = invite {
-            // Stops the retransmissions of the response, whose destination may be forged.
-            cx.endpoint.abandon(invite);
-        }
-    });
 }
 
 /// The refusal after which a peer tries another gateway.
