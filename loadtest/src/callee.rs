@@ -3,34 +3,18 @@
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, HashMap};
 use std::io;
-use std::net::{SocketAddr, UdpSocket};
-use std::os::fd::AsFd as _;
+use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
-use nix::poll::{PollFd, PollFlags, ppoll};
-use nix::sys::socket::{setsockopt, sockopt};
-use nix::sys::time::TimeSpec;
-
 use crate::histogram::Histogram;
-use crate::text::Incoming;
+use crate::sip::{Dialog, Incoming, MAX_DATAGRAM, Socket, T1, T2};
 
-/// The first retransmission interval (RFC 3261 §17.1.1.1).
-const T1: Duration = Duration::from_millis(500);
-/// The maximum retransmission interval of a 200 or a BYE (RFC 3261 §17.1.2.2).
-const T2: Duration = Duration::from_secs(4);
 /// The maximum wait for the socket, and so the maximum delay of a BYE.
 const MAX_WAIT: Duration = Duration::from_millis(2);
-/// The maximum length of a datagram.
-const MAX_DATAGRAM: usize = 65_535;
-/// The size of the socket's receive buffer in octets.
-const RECEIVE_BUFFER: usize = 4 << 20;
-/// The callee's tag in all dialogs.
-const TAG: &str = "callee";
 
 /// Answers calls, and ends each a fixed time after its ACK.
 pub struct Callee {
-    socket: UdpSocket,
-    local: SocketAddr,
+    socket: Socket,
     hold: Duration,
     calls: HashMap<String, Call>,
     /// The times at which a 200 or a BYE must be sent or repeated.
@@ -71,13 +55,8 @@ impl Callee {
     /// # Errors
     /// If the socket cannot be opened.
     pub fn new(hold: Duration) -> io::Result<Self> {
-        let socket = UdpSocket::bind("127.0.0.1:0")?;
-        socket.set_nonblocking(true)?;
-        // Datagrams that do not fit are lost, and each loss delays a call by half a second.
-        setsockopt(&socket, sockopt::RcvBuf, &RECEIVE_BUFFER)?;
         Ok(Self {
-            local: socket.local_addr()?,
-            socket,
+            socket: Socket::bind(Ipv4Addr::LOCALHOST.into())?,
             hold,
             calls: HashMap::new(),
             due: BinaryHeap::new(),
@@ -90,7 +69,7 @@ impl Callee {
     /// The address of the socket.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
-        self.local
+        self.socket.address
     }
 
     /// The number of calls whose BYE was answered.
@@ -113,11 +92,9 @@ impl Callee {
 
     /// Handles messages that arrive within two milliseconds, and sends messages that are due.
     pub fn poll(&mut self) {
-        let mut sockets = [PollFd::new(self.socket.as_fd(), PollFlags::POLLIN)];
-        // Even after an error, waiting messages are read.
-        let _ = ppoll(&mut sockets, Some(TimeSpec::from(MAX_WAIT)), None);
+        self.socket.wait(MAX_WAIT);
         let mut buffer = [0; MAX_DATAGRAM];
-        while let Ok((count, source)) = self.socket.recv_from(&mut buffer) {
+        while let Some((count, source)) = self.socket.receive(&mut buffer) {
             if let Some(message) = Incoming::parse(&buffer[..count]) {
                 self.handle(&message, source);
             }
@@ -140,10 +117,13 @@ impl Callee {
         let now = Instant::now();
         match message.status {
             None if message.is_cseq("INVITE") => {
-                let contact = format!("Contact: <sip:callee@{}>\r\n", self.local);
-                let ok = message.answer("200 OK", TAG, &contact, SDP);
-                self.send(&message.answer("180 Ringing", TAG, &contact, ""), source);
-                self.send(&ok, source);
+                let contact = format!("Contact: <sip:callee@{}>\r\n", self.socket.address);
+                let ok = message.answer("200 OK", Dialog::TAG, &contact, SDP);
+                self.socket.send(
+                    &message.answer("180 Ringing", Dialog::TAG, &contact, ""),
+                    source,
+                );
+                self.socket.send(&ok, source);
                 self.begin(id, message, ok, source, now);
             }
             None if message.is_cseq("ACK") => {
@@ -162,7 +142,7 @@ impl Callee {
                 }
             }
             // The node hangs up first, or sends another request.
-            None => self.send(&message.ok(), source),
+            None => self.socket.send(&message.ok(), source),
             Some(_) => {}
         }
     }
@@ -179,22 +159,16 @@ impl Callee {
             self.retransmitted += 1;
             return;
         }
-        let field = |name, compact| invite.header(name, compact).unwrap_or_default();
-        let from = field("From", "f");
-        let to = field("To", "t");
-        let target = invite.contact().unwrap_or_default();
-        let bye = format!(
-            "BYE {target} SIP/2.0\r\nVia: SIP/2.0/UDP {};branch=z9hG4bKb{};rport\r\nMax-Forwards: 70\r\n\
-             From: {to};tag={TAG}\r\nTo: {from}\r\nCall-ID: {id}\r\nCSeq: 1 BYE\r\nContent-Length: 0\r\n\r\n",
-            self.local,
-            self.calls.len(),
-        );
+        let mut dialog = Dialog::new(self.socket.address);
+        if dialog.accept(invite).is_err() {
+            return;
+        }
         let call = Call {
             began: now,
             stage: Stage::Answered,
             next: (now, T1),
             ok,
-            bye,
+            bye: dialog.request("BYE", "", "", ""),
             peer,
         };
         self.calls.insert(id.to_owned(), call);
@@ -226,13 +200,8 @@ impl Callee {
             }
         };
         self.retransmitted += u64::from(stage != Stage::Confirmed);
-        self.send(&text, peer);
+        self.socket.send(&text, peer);
         self.wake(id, now + interval, interval * 2);
-    }
-
-    fn send(&self, text: &str, to: SocketAddr) {
-        // Errors are ignored, because lost messages are retransmitted.
-        let _ = self.socket.send_to(text.as_bytes(), to);
     }
 }
 

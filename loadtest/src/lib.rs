@@ -7,8 +7,7 @@
 //! - `tandem-clusterload` writes to three nodes of Tandem or etcd, and kills the leader.
 //! - `tandem-soak` keeps a node busy for an hour with phones that behave like real ones.
 //!
-//! The server uses nothing of this crate. The crate has its own SIP parser on purpose: with the server's parser, a
-//! generator would share its mistakes. Read [`pump::Pump`] and [`uac::Uac`] first.
+//! The server uses nothing of this crate. Read [`pump::Pump`] and [`uac::Uac`] first.
 
 pub mod baseline;
 pub mod callee;
@@ -20,8 +19,8 @@ pub mod marker;
 pub mod pump;
 pub mod receiver;
 pub mod report;
+mod sip;
 pub mod soak;
 pub mod streams;
-mod text;
 pub mod trial;
 pub mod uac;

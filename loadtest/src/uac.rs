@@ -3,30 +3,18 @@
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 use std::io;
-use std::net::{SocketAddr, UdpSocket};
-use std::os::fd::AsFd as _;
+use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use nix::poll::{PollFd, PollFlags, ppoll};
-use nix::sys::socket::{setsockopt, sockopt};
-use nix::sys::time::TimeSpec;
 use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::{AudioStream, Encryption, Policy, Session};
 use tandem_rtp_proto::srtp::{Seed, Suite};
 
 use crate::histogram::Histogram;
-use crate::text::{self, Incoming};
+use crate::sip::{Dialog, Incoming, MAX_DATAGRAM, Response, Socket, T1, TIMER_B, filled};
 
-/// The first retransmission interval (RFC 3261 §17.1.1.1).
-const T1: Duration = Duration::from_millis(500);
-/// The timeout for a final response (RFC 3261 §17.1.1.2).
-const TIMER_B: Duration = Duration::from_secs(32);
 /// The maximum wait for the socket.
 const MAX_WAIT: Duration = Duration::from_millis(5);
-/// The maximum length of a datagram.
-const MAX_DATAGRAM: usize = 65_535;
-/// Octets of the socket's receive buffer. The default loses responses at high rates.
-const RECEIVE_BUFFER: usize = 4 << 20;
 
 /// The calls to place.
 #[derive(Clone, Debug)]
@@ -54,8 +42,7 @@ pub struct CallPlan {
 /// Places, keeps and ends calls.
 pub struct Uac {
     plan: CallPlan,
-    socket: UdpSocket,
-    local: SocketAddr,
+    socket: Socket,
     /// A number that distinguishes the calls of this run from those of others.
     run: u64,
     calls: Vec<Call>,
@@ -82,12 +69,9 @@ pub struct Throughput {
 struct Call {
     state: State,
     session: Session,
-    /// The session description of the INVITE.
-    offer: String,
-    to: String,
-    from: String,
-    /// To from the response, and the remote target.
-    dialog: Option<(String, String)>,
+    dialog: Dialog,
+    /// The INVITE, and later the BYE.
+    request: String,
     began: Instant,
     resend: Option<(Instant, Duration)>,
 }
@@ -119,23 +103,22 @@ impl Uac {
     /// # Errors
     /// If the socket cannot be opened.
     pub fn new(plan: CallPlan, rtp: &[SocketAddr]) -> io::Result<Self> {
-        let any = SocketAddr::new(rtp.first().map_or(plan.target.ip(), SocketAddr::ip), 0);
-        let socket = UdpSocket::bind(any)?;
-        socket.set_nonblocking(true)?;
-        setsockopt(&socket, sockopt::RcvBuf, &RECEIVE_BUFFER)?;
-        let local = socket.local_addr()?;
+        let socket = Socket::bind(rtp.first().map_or(plan.target.ip(), SocketAddr::ip))?;
+        let run = rand::random();
         let now = Instant::now();
         let call = |(index, rtp): (usize, &SocketAddr)| {
             let mut session = Session::new(plan.policy(), seed(index));
             // A new session can always make an offer.
             let offer = session.offer(*rtp).unwrap_or_default();
+            let [from, to] = [&plan.from, &plan.to]
+                .map(|number| filled(number, index / plan.per_room.max(1), index));
+            let mut dialog = Dialog::new(socket.address);
+            dialog.call(format!("{index}@{run:x}"), &from, &to, plan.target);
             Call {
                 state: State::Idle,
                 session,
-                offer,
-                to: text::filled(&plan.to, index / plan.per_room.max(1), index),
-                from: text::filled(&plan.from, index / plan.per_room.max(1), index),
-                dialog: None,
+                request: dialog.request("INVITE", "", "application/sdp", &offer),
+                dialog,
                 began: now,
                 resend: None,
             }
@@ -144,8 +127,7 @@ impl Uac {
         Ok(Self {
             plan,
             socket,
-            local,
-            run: rand::random(),
+            run,
             calls,
             resends: BinaryHeap::new(),
             answered: VecDeque::new(),
@@ -235,17 +217,14 @@ impl Uac {
     /// Waits for messages until this time, and handles them.
     fn wait(&mut self, until: Instant) {
         let left = until.saturating_duration_since(Instant::now());
-        let left = TimeSpec::from(left.min(MAX_WAIT));
-        let mut sockets = [PollFd::new(self.socket.as_fd(), PollFlags::POLLIN)];
-        // Even after an error, waiting messages are read.
-        let _ = ppoll(&mut sockets, Some(left), None);
+        self.socket.wait(left.min(MAX_WAIT));
         self.poll();
     }
 
     /// Handles received messages, and repeats requests that are due. Call this every few milliseconds during calls.
     pub fn poll(&mut self) {
         let mut buffer = [0; MAX_DATAGRAM];
-        while let Ok((count, source)) = self.socket.recv_from(&mut buffer) {
+        while let Some((count, source)) = self.socket.receive(&mut buffer) {
             if let Some(message) = Incoming::parse(&buffer[..count]) {
                 self.handle(&message, source);
             }
@@ -290,23 +269,24 @@ impl Uac {
 
     fn place(&mut self, index: usize) {
         self.request(index, State::Calling);
-        self.send_invite(index);
     }
 
     fn end(&mut self, index: usize) {
-        if self.calls[index].state == State::Answered {
+        let call = &mut self.calls[index];
+        if call.state == State::Answered {
+            call.request = call.dialog.request("BYE", "", "", "");
             self.request(index, State::Leaving);
-            self.send_bye(index);
         }
     }
 
-    /// Records that a request is sent, and schedules its retransmission.
+    /// Sends the request of a call, and schedules its retransmission.
     fn request(&mut self, index: usize, state: State) {
         let now = Instant::now();
         self.open += 1;
         let call = &mut self.calls[index];
         call.state = state;
         call.began = now;
+        self.socket.send(&call.request, self.plan.target);
         self.repeat_after(index, now, T1);
     }
 
@@ -339,11 +319,8 @@ impl Uac {
             return;
         }
         self.retransmitted += 1;
-        if state == State::Leaving {
-            self.send_bye(index);
-        } else {
-            self.send_invite(index);
-        }
+        self.socket
+            .send(&self.calls[index].request, self.plan.target);
     }
 
     fn handle(&mut self, message: &Incoming<'_>, source: SocketAddr) {
@@ -368,8 +345,7 @@ impl Uac {
                 if message.is_cseq("BYE") && self.calls[index].state == State::Answered {
                     self.calls[index].state = State::Dropped;
                 }
-                // Errors are ignored, because lost messages are retransmitted.
-                let _ = self.socket.send_to(message.ok().as_bytes(), source);
+                self.socket.send(&message.ok(), source);
             }
         }
     }
@@ -382,91 +358,21 @@ impl Uac {
             }
             return;
         }
-        let to = message.header("To", "t").unwrap_or_default().to_owned();
-        if status >= 300 {
-            if call.state.is_open() {
-                self.close(index, State::Failed(status));
-            }
-            return self.send_ack(index, &to, None);
-        }
-        let contact = message.contact().unwrap_or_default().to_owned();
-        if call.state.is_open() {
+        let is_first = call.state.is_open();
+        if is_first && status < 300 {
             self.setup.add(call.began.elapsed());
-            // If negotiation fails, the call sends no audio, and the report counts it as dead.
+            // A call with an unusable answer has no stream, which its user counts.
             let _ = call.session.take_answer(message.body().as_bytes());
-            call.dialog = Some((to.clone(), contact.clone()));
-            self.close(index, State::Answered);
             self.answered.push_back((Instant::now(), index));
         }
-        self.send_ack(index, &to, Some(&contact));
-    }
-
-    fn send_invite(&self, index: usize) {
-        let call = &self.calls[index];
-        let uri = self.called(call);
-        let contact = format!("<sip:load@{}>", self.local);
-        let extra = format!("Contact: {contact}\r\nContent-Type: application/sdp\r\n");
-        self.send(
-            index,
-            "INVITE",
-            1,
-            &uri,
-            &format!("<{uri}>"),
-            "i",
-            &extra,
-            &call.offer,
-        );
-    }
-
-    /// Sends an ACK. That of a 200 has its own branch (RFC 3261 §13.2.2.4); that of a refusal has the branch of the
-    /// INVITE (§17.1.1.3).
-    fn send_ack(&self, index: usize, to: &str, contact: Option<&str>) {
-        let called = self.called(&self.calls[index]);
-        let branch = if contact.is_some() { "a" } else { "i" };
-        let uri = contact.unwrap_or(&called);
-        self.send(index, "ACK", 1, uri, to, branch, "", "");
-    }
-
-    fn send_bye(&self, index: usize) {
-        if let Some((to, contact)) = &self.calls[index].dialog {
-            self.send(index, "BYE", 2, contact, to, "b", "", "");
+        if let Some(ack) = call.dialog.take(&Response::of(message, status)) {
+            self.socket.send(&ack, self.plan.target);
         }
-    }
-
-    fn called(&self, call: &Call) -> String {
-        format!("sip:{}@{}", call.to, self.plan.target)
-    }
-
-    #[expect(
-        clippy::too_many_arguments,
-        reason = "the parts of a message, each different in each"
-    )]
-    fn send(
-        &self,
-        index: usize,
-        method: &str,
-        cseq: u32,
-        uri: &str,
-        to: &str,
-        branch: &str,
-        extra: &str,
-        body: &str,
-    ) {
-        let local = self.local;
-        let run = self.run;
-        let from = &self.calls[index].from;
-        let message = format!(
-            "{method} {uri} SIP/2.0\r\n\
-             Via: SIP/2.0/UDP {local};branch=z9hG4bK-{run:x}-{index}-{branch};rport\r\n\
-             Max-Forwards: 70\r\n\
-             From: <sip:{from}@{local}>;tag={run:x}-{index}\r\n\
-             To: {to}\r\n\
-             Call-ID: {index}@{run:x}\r\n\
-             CSeq: {cseq} {method}\r\n\
-             {extra}Content-Length: {}\r\n\r\n{body}",
-            body.len()
-        );
-        let _ = self.socket.send_to(message.as_bytes(), self.plan.target);
+        match status {
+            _ if !is_first => {}
+            200..300 => self.close(index, State::Answered),
+            _ => self.close(index, State::Failed(status)),
+        }
     }
 }
 

@@ -4,7 +4,6 @@
 mod account;
 mod api;
 mod behaviour;
-mod dialog;
 mod media;
 mod phone;
 mod policy;

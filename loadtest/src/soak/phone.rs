@@ -7,18 +7,12 @@ use tokio::net::UdpSocket;
 use tokio::time::{Instant, timeout_at};
 
 use super::account::authorization;
-use super::dialog::{Dialog, Response};
 use super::media::{MediaMode, MediaSockets};
 use super::policy::PhonePolicy;
 use super::sdp::{self, Description, Direction};
-use crate::text::Incoming;
+use crate::sip::{Dialog, Incoming, Response, T1, T2, TIMER_B};
 
-/// The first retransmission interval (RFC 3261 §17.1.1.1).
-const T1: Duration = Duration::from_millis(500);
-/// The maximum retransmission interval (RFC 3261 §17.1.2.2).
-const T2: Duration = Duration::from_secs(4);
-/// The timeout for a final response.
-const TIMER_B: Duration = Duration::from_secs(32);
+const ALLOW: &str = "Allow: INVITE, ACK, CANCEL, BYE, OPTIONS, UPDATE, REFER, NOTIFY, INFO\r\n";
 /// The timeout for an expected request from the node.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// The maximum number of repeats of an offer that collided with one from the node (RFC 3261 §14.1).
@@ -87,10 +81,10 @@ impl Phone {
     }
 
     fn begin_dialog(&mut self, to: &str) {
-        self.dialog.call(to, self.node);
-        if let Some(user) = &self.user {
-            self.dialog.set_user(user);
-        }
+        let call_id = format!("{:x}@{}", rand::random::<u64>(), self.address);
+        let number = format!("+1555{:05}", self.address.port());
+        let user = self.user.as_deref().unwrap_or(&number);
+        self.dialog.call(call_id, user, to, self.node);
     }
 
     /// Calls a number of the node, and waits for the answer.
@@ -206,8 +200,8 @@ impl Phone {
         body: &str,
     ) -> anyhow::Result<Response> {
         let lines = match method {
-            "INVITE" | "UPDATE" => format!("{lines}{}", self.policy.session_lines()),
-            _ => lines.to_owned(),
+            "INVITE" | "UPDATE" => format!("{ALLOW}{lines}{}", self.policy.session_lines()),
+            _ => format!("{ALLOW}{lines}"),
         };
         let text = self.dialog.request(method, &lines, content_type, body);
         let began = Instant::now();

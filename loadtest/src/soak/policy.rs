@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use crate::text::Incoming;
+use crate::sip::Incoming;
 
 /// Refusals of a session refresh after which another one must follow (RFC 3261 §14.1, RFC 4028 §10).
 const REFUSALS: [(&str, &str); 3] = [

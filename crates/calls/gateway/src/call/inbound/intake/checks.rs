@@ -6,6 +6,7 @@ use tandem_model::{DispatchRule, ReasonCode, Residency, RoutingPolicy};
 
 use super::{Intake, try_later};
 use crate::call::CallContext;
+use crate::config::GatewayConfig;
 use crate::edge::call_shares::{Admission, Load, ShareRequest};
 use crate::panic_throttle::Culprit;
 use crate::sip::evidence;
@@ -14,17 +15,17 @@ use crate::slot::Slot;
 
 const CHECKS: [(Check, Emergency); 8] = [
     (
-        Check::BeforeMatching(|_, cx| retry_after(cx.unavailable(), cx)),
+        Check::BeforeMatching(|_, cx| retry_after(cx.unavailable(), cx.config)),
         Emergency::Bound,
     ),
     (
-        Check::BeforeMatching(|_, cx| retry_after(cx.overload(), cx)),
+        Check::BeforeMatching(|_, cx| retry_after(cx.overload(), cx.config)),
         Emergency::Exempt,
     ),
     (Check::BeforeMatching(check_panics), Emergency::Exempt),
     // Again, because an INVITE may have passed with the false claim of an emergency.
     (
-        Check::AfterMatching(|_, _, cx| retry_after(cx.overload(), cx)),
+        Check::AfterMatching(|_, _, cx| retry_after(cx.overload(), cx.config)),
         Emergency::Exempt,
     ),
     (Check::AfterMatching(check_regions), Emergency::Bound),
@@ -121,8 +122,8 @@ impl Intake<'_> {
     }
 }
 
-fn retry_after(reason: Option<ReasonCode>, cx: &CallContext<'_>) -> Checked {
-    reason.map_or(Ok(()), |reason| Err(try_later(reason, cx.config)))
+fn retry_after(reason: Option<ReasonCode>, config: &GatewayConfig) -> Checked {
+    reason.map_or(Ok(()), |reason| Err(try_later(reason, config)))
 }
 
 fn check_panics(intake: &Intake<'_>, cx: &CallContext<'_>) -> Checked {

@@ -2,13 +2,13 @@ use std::net::SocketAddr;
 
 use anyhow::Context as _;
 
-use crate::text::Incoming;
+use super::Incoming;
 
 /// The parts of the node's response that a phone needs.
-pub(super) struct Response {
-    pub(super) status: u16,
-    pub(super) body: String,
-    pub(super) challenge: String,
+pub(crate) struct Response {
+    pub(crate) status: u16,
+    pub(crate) body: String,
+    pub(crate) challenge: String,
     /// Number and method of the request.
     cseq: String,
     to: String,
@@ -16,7 +16,7 @@ pub(super) struct Response {
 }
 
 impl Response {
-    pub(super) fn of(message: &Incoming<'_>, status: u16) -> Self {
+    pub(crate) fn of(message: &Incoming<'_>, status: u16) -> Self {
         let field = |name, compact| message.header(name, compact).unwrap_or_default().to_owned();
         Self {
             status,
@@ -30,8 +30,10 @@ impl Response {
 }
 
 /// The dialog of a phone's call (RFC 3261 §12).
-pub(super) struct Dialog {
+pub(crate) struct Dialog {
     own: SocketAddr,
+    /// Makes the branches of this dialog unique.
+    id: u64,
     call_id: String,
     /// From and To of the phone's requests.
     from: String,
@@ -48,11 +50,12 @@ pub(super) struct Dialog {
 
 impl Dialog {
     /// The tag of the phone.
-    pub(super) const TAG: &str = "phone";
+    pub(crate) const TAG: &str = "phone";
 
-    pub(super) fn new(own: SocketAddr) -> Self {
+    pub(crate) fn new(own: SocketAddr) -> Self {
         Self {
             own,
+            id: rand::random(),
             call_id: String::new(),
             from: String::new(),
             to: String::new(),
@@ -64,26 +67,20 @@ impl Dialog {
         }
     }
 
-    /// Begins a call to this number of the node.
-    pub(super) fn call(&mut self, number: &str, node: SocketAddr) {
-        let own = self.own;
+    /// Begins a call from a user to a number of the node.
+    pub(crate) fn call(&mut self, call_id: String, user: &str, number: &str, node: SocketAddr) {
         self.target = format!("sip:{number}@{node}");
-        self.call_id = format!("{:x}@{own}", rand::random::<u64>());
-        self.from = format!("<sip:+1555{:05}@{own}>;tag={}", own.port(), Self::TAG);
+        self.call_id = call_id;
+        self.from = format!("<sip:{user}@{}>;tag={}", self.own, Self::TAG);
         self.to = format!("<{}>", self.target);
     }
 
-    /// Names an account in From.
-    pub(super) fn set_user(&mut self, user: &str) {
-        self.from = format!("<sip:{user}@{}>;tag={}", self.own, Self::TAG);
-    }
-
-    pub(super) fn target(&self) -> &str {
+    pub(crate) fn target(&self) -> &str {
         &self.target
     }
 
     /// Begins with an INVITE from the node, which is being answered with 200.
-    pub(super) fn accept(&mut self, invite: &Incoming<'_>) -> anyhow::Result<()> {
+    pub(crate) fn accept(&mut self, invite: &Incoming<'_>) -> anyhow::Result<()> {
         let field = |name, compact| invite.header(name, compact).context("an incomplete INVITE");
         self.call_id = field("Call-ID", "i")?.to_owned();
         self.from = format!("{};tag={}", field("To", "t")?, Self::TAG);
@@ -92,32 +89,32 @@ impl Dialog {
         Ok(())
     }
 
-    pub(super) fn is_begun(&self) -> bool {
+    pub(crate) fn is_begun(&self) -> bool {
         !self.call_id.is_empty()
     }
 
     /// Whether the 200 to the node's INVITE was followed by an ACK.
-    pub(super) fn is_confirmed(&self) -> bool {
+    pub(crate) fn is_confirmed(&self) -> bool {
         self.is_confirmed
     }
 
     /// Handles an ACK. If the call has begun, the ACK belongs to its 200.
-    pub(super) fn confirmed(&mut self) {
+    pub(crate) fn confirmed(&mut self) {
         self.is_confirmed = self.is_begun();
     }
 
     /// Whether a message belongs to this call, or may begin it.
-    pub(super) fn is_of_call(&self, message: &Incoming<'_>) -> bool {
+    pub(crate) fn is_of_call(&self, message: &Incoming<'_>) -> bool {
         !self.is_begun() || message.header("Call-ID", "i") == Some(&self.call_id)
     }
 
-    pub(super) fn next_version(&mut self) -> u32 {
+    pub(crate) fn next_version(&mut self) -> u32 {
         self.version += 1;
         self.version
     }
 
     /// The next request.
-    pub(super) fn request(
+    pub(crate) fn request(
         &mut self,
         method: &str,
         lines: &str,
@@ -129,20 +126,17 @@ impl Dialog {
             "" => String::new(),
             kind => format!("Content-Type: {kind}\r\n"),
         };
-        let lines = format!(
-            "Contact: <sip:phone@{}>\r\nAllow: INVITE, ACK, CANCEL, BYE, OPTIONS, UPDATE, REFER, NOTIFY, INFO\r\n{lines}{content}",
-            self.own
-        );
+        let lines = format!("Contact: <sip:phone@{}>\r\n{lines}{content}", self.own);
         self.text(method, method, &lines, body)
     }
 
     /// Whether this is a response to the last request, which has this method.
-    pub(super) fn is_answer(&self, response: &Response, method: &str) -> bool {
+    pub(crate) fn is_answer(&self, response: &Response, method: &str) -> bool {
         response.cseq == format!("{} {method}", self.cseq)
     }
 
     /// Handles a response. Returns the ACK for each copy of a final response to an INVITE.
-    pub(super) fn take(&mut self, response: &Response) -> Option<String> {
+    pub(crate) fn take(&mut self, response: &Response) -> Option<String> {
         if response.status < 200 {
             return None;
         }
@@ -176,6 +170,7 @@ impl Dialog {
     fn text(&self, method: &str, branch: &str, lines: &str, body: &str) -> String {
         let Self {
             own,
+            id,
             call_id,
             from,
             to,
@@ -185,7 +180,7 @@ impl Dialog {
         } = self;
         let length = body.len();
         format!(
-            "{method} {target} SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{cseq}{branch}{call_id};rport\r\n\
+            "{method} {target} SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{cseq}{branch}{id:x};rport\r\n\
              Max-Forwards: 70\r\nFrom: {from}\r\nTo: {to}\r\nCall-ID: {call_id}\r\nCSeq: {cseq} {method}\r\n\
              {lines}Content-Length: {length}\r\n\r\n{body}"
         )
@@ -200,7 +195,12 @@ mod tests {
     fn each_final_response_is_acknowledged() {
         let own = SocketAddr::from(([127, 0, 0, 1], 4000));
         let mut dialog = Dialog::new(own);
-        dialog.call("+1900", SocketAddr::from(([127, 0, 0, 1], 5060)));
+        dialog.call(
+            "1".to_owned(),
+            "ann",
+            "+1900",
+            SocketAddr::from(([127, 0, 0, 1], 5060)),
+        );
         let invite = dialog.request("INVITE", "", "", "");
         assert!(invite.starts_with("INVITE sip:+1900@127.0.0.1:5060 SIP/2.0\r\n"));
         let mut response = Response {
