@@ -25,6 +25,8 @@ const WALKTHROUGH_PAGES: &[&str] = &[
 ];
 /// Nextest's filter that leaves out the tests that the step `tidy` has run already.
 const NOT_TIDY: &str = "not package(=tandem-tidy)";
+/// The tools of the suite `lint`.
+const LINTERS: &str = "lint oxlint shellcheck";
 const BINARY_COPY: &str = "target/copy/tandem";
 
 /// `check` runs each of these steps if the path of a changed file, other than a page, has one of its prefixes.
@@ -306,18 +308,21 @@ fn run_ci(report: &Report) -> bool {
         report.skip("all other steps", "run `cargo fmt --all`");
         return false;
     }
-    if !report.run(&Step::new("first tools", "tests/setup --check nextest web")) {
+    if !report.run(&Step::new(
+        "first tools",
+        &format!("tests/setup --check nextest web {LINTERS}"),
+    )) {
         report.skip("all other steps", "install what `first tools` names above");
         return false;
     }
     thread::scope(|scope| {
-        scope.spawn(|| report.run(&step("web lints")));
+        scope.spawn(|| report.run_each(&["lint", "web lints"].map(step)));
         tidy(report);
     });
     if report.has_failed() {
         report.skip(
             "all other steps",
-            "tidy and the lints of web/ must pass first",
+            "tidy and the lints of scripts and web/ must pass first",
         );
         return false;
     }
@@ -398,10 +403,14 @@ fn check_files(report: &Report) {
     check_dependencies(report);
 }
 
-/// Format, tidy, the build and its lints. Returns whether all have passed.
+/// Format, the lints of scripts, tidy, the build and its lints. Returns whether all have passed.
 fn lint(report: &Report) -> bool {
     let has_passed = report.run(&format())
-        && report.run(&Step::new("nextest", "tests/setup nextest"))
+        && report.run(&Step::new(
+            "first tools",
+            &format!("tests/setup nextest {LINTERS}"),
+        ))
+        && report.run(&suite("lint"))
         && tidy(report)
         && build_and_lint(report, &all_targets());
     if !has_passed {

@@ -138,6 +138,11 @@ const GROUPS: &[Group] = &[
                 "The book's links hold, its search finds the field's terms, and its diagrams are drawn",
             ),
             Task::script(
+                "test lint",
+                "tests/lint/run",
+                "Lints the scripts that are not exempt, and checks the types of those in Python",
+            ),
+            Task::script(
                 "test references",
                 "tests/book/references",
                 "The generated pages of commands, metrics and methods are current",

@@ -1,8 +1,6 @@
 //! The ways by which a call leaves a dispatch rule, and continues at a *target*: another rule, an agent, an account, a
 //! number or a room.
 
-use std::fmt;
-
 use strum::Display;
 
 use crate::{
