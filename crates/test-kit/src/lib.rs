@@ -1,10 +1,11 @@
-//! The parts that tests of several crates share: ports, waiting, other programs, a phone, a bot, and a speech recogniser.
+//! The parts that tests of several crates share: ports, waiting, other programs, a phone, a carrier, a bot, and a speech recogniser.
 //!
 //! Only tests depend on this crate. Its functions panic where production code would return an error, because a panic
 //! is how a test fails. Read [`until`] and [`Phone`] first. A test that writes its own messages or packets uses the
 //! phone's two halves, [`SipSocket`] and [`RtpPeer`].
 
 mod bot;
+mod carrier;
 mod codegen;
 mod node_log;
 mod phone;
@@ -19,6 +20,7 @@ mod vowel;
 mod wait;
 
 pub use bot::{Bot, BotStream};
+pub use carrier::Carrier;
 pub use codegen::without_async_trait;
 pub use node_log::{latest_node_log, node_log};
 pub use phone::{Phone, talk, talk_until};

@@ -3,15 +3,13 @@
 use std::collections::HashSet;
 use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::process::Command;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
-use std::thread::JoinHandle;
 use std::time::Duration;
 
+use bytes::Bytes;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{HeaderName, Message};
-use tandem_test_kit::{Phone, SipSocket, refusing_socket, require, response, until};
+use tandem_test_kit::{Carrier, Phone, refusing_socket, require, response, until};
 
 use crate::outbound::Testbed;
 use crate::peers::{KAMAILIO, start_kamailio};
@@ -19,90 +17,49 @@ use crate::secure::names::{NameServer, host, srv};
 use crate::support::{Node, rtp_ports};
 
 /// A carrier that records requests. It answers OPTIONS and REGISTER with 200 and INVITE with 486, or nothing at all.
-pub(crate) struct ScriptedCarrier {
-    pub(crate) address: SocketAddr,
-    /// Methods and senders of the received requests.
-    received: Arc<Mutex<Vec<(String, IpAddr)>>>,
+#[derive(Default)]
+pub(crate) struct Script {
+    is_silent: bool,
     /// Whether it answers OPTIONS with 503.
-    is_unavailable: Arc<AtomicBool>,
-    stop: Arc<AtomicBool>,
-    thread: Option<JoinHandle<()>>,
+    is_unavailable: bool,
+    /// Methods and senders of the received requests, without retransmissions.
+    received: Vec<(String, IpAddr)>,
+    known: HashSet<Bytes>,
 }
 
-impl ScriptedCarrier {
-    pub(crate) fn start(is_silent: bool) -> Self {
-        let socket = SipSocket::localhost();
-        let address = socket.address();
-        let received = Arc::new(Mutex::new(Vec::new()));
-        let [is_unavailable, stop] = [(); 2].map(|()| Arc::new(AtomicBool::new(false)));
-        let (stopped, notes) = (Arc::clone(&stop), Arc::clone(&received));
-        let refuses = Arc::clone(&is_unavailable);
-        let thread = std::thread::spawn(move || {
-            let mut known = HashSet::new();
-            while !stopped.load(Ordering::Acquire) {
-                let Some((message, from)) = socket.receive_within(Duration::from_millis(50)) else {
-                    continue;
-                };
-                let method = String::from_utf8_lossy(message.method().as_bytes()).into_owned();
-                // Retransmissions are not recorded again.
-                if known.insert(message.bytes().clone()) {
-                    let mut notes = notes.lock().expect("no panics");
-                    notes.push((method.clone(), from.ip()));
-                }
-                let status = match (is_silent, method.as_str()) {
-                    (true, _) | (_, "ACK") => continue,
-                    (false, "INVITE") => "486 Busy Here",
-                    (false, "OPTIONS") if refuses.load(Ordering::Acquire) => {
-                        "503 Service Unavailable"
-                    }
-                    (false, _) => "200 OK",
-                };
-                socket.send(answer(&message, status), from);
-            }
-        });
-        Self {
-            address,
-            received,
-            is_unavailable,
-            stop,
-            thread: Some(thread),
-        }
-    }
-
-    /// Answers OPTIONS with 503 from now on.
-    fn become_unavailable(&self) {
-        self.is_unavailable.store(true, Ordering::Release);
-    }
-
-    fn has_received(&self, method: &str) -> bool {
-        !self.senders(method).is_empty()
-    }
-
-    /// Returns the sender of each request with this method.
-    pub(crate) fn senders(&self, method: &str) -> Vec<IpAddr> {
-        let received = self.received.lock().expect("no panics");
-        let its = received.iter().filter(|(one, _)| one == method);
-        its.map(|(_, from)| *from).collect()
-    }
+pub(crate) fn scripted_carrier(is_silent: bool) -> Carrier<Script> {
+    let script = Script {
+        is_silent,
+        ..Script::default()
+    };
+    Carrier::start(script, answer)
 }
 
-impl Drop for ScriptedCarrier {
-    fn drop(&mut self) {
-        self.stop.store(true, Ordering::Release);
-        if let Some(thread) = self.thread.take() {
-            // A failed test has already reported why.
-            let _ = thread.join();
-        }
-    }
+/// Returns the sender of each request with this method.
+pub(crate) fn senders(carrier: &Carrier<Script>, method: &str) -> Vec<IpAddr> {
+    let script = carrier.state();
+    let its = script.received.iter().filter(|(one, _)| one == method);
+    its.map(|(_, from)| *from).collect()
 }
 
-fn answer(request: &Message, status: &str) -> String {
+fn answer(script: &mut Script, request: &Message, from: SocketAddr) -> Vec<String> {
+    let method = String::from_utf8_lossy(request.method().as_bytes()).into_owned();
+    if script.known.insert(request.bytes().clone()) {
+        script.received.push((method.clone(), from.ip()));
+    }
+    let status = match (script.is_silent, method.as_str()) {
+        (true, _) | (_, "ACK") => return Vec::new(),
+        (false, "INVITE") => "486 Busy Here",
+        (false, "OPTIONS") if script.is_unavailable => "503 Service Unavailable",
+        (false, _) => "200 OK",
+    };
     // Confirms the requested Contact with its expiry (RFC 3261 §10.3).
     let contact = request.header(HeaderName::Contact).map(|value| {
         let value = String::from_utf8_lossy(value);
         format!("Contact: {value}\r\n")
     });
-    response(request, status, ";tag=p", &contact.unwrap_or_default())
+    let contact = contact.unwrap_or_default();
+    vec![response(request, status, ";tag=p", &contact)]
 }
 
 /// Creates an outbound trunk, and returns its id.
@@ -145,7 +102,7 @@ fn metrics(node: &Node) -> String {
 fn target_health() {
     let data = tempfile::tempdir().expect("a folder");
     let node = &Node::start(data.path(), &[]);
-    let provider = ScriptedCarrier::start(false);
+    let provider = scripted_carrier(false);
     let address = provider.address.to_string();
     let id = trunk(node, &address, &json!({"health_interval": "1s"}));
     let up = targets(node, &[("up", 200)]);
@@ -157,7 +114,7 @@ fn target_health() {
         up["targets"][0]["round_trip_ms"].as_f64() > Some(0.0),
         "{up}"
     );
-    provider.become_unavailable();
+    provider.state().is_unavailable = true;
     targets(node, &[("down", 503)]);
     let line = "tandem_trunk_targets{health=\"down\"} 1";
     until("the metric changes", || {
@@ -216,7 +173,7 @@ fn probes_follow_their_user() {
 
 #[test]
 fn down_target_tried_last() {
-    let (silent, live) = (ScriptedCarrier::start(true), ScriptedCarrier::start(false));
+    let (silent, live) = (scripted_carrier(true), scripted_carrier(false));
     let records = vec![
         srv(
             "_sip._udp.provider.test",
@@ -256,7 +213,7 @@ fn down_target_tried_last() {
     };
     let (_, error) = call(&id, true);
     assert_eq!(error["meta"]["sip_status_code"], "486", "{error}");
-    assert!(live.has_received("INVITE") && !silent.has_received("INVITE"));
+    assert!(!senders(&live, "INVITE").is_empty() && senders(&silent, "INVITE").is_empty());
     // A target without an alternative is called even if it is down.
     node.sip_api("DeleteSIPTrunk", &json!({ "sip_trunk_id": id }));
     let id = trunk(
@@ -266,9 +223,7 @@ fn down_target_tried_last() {
     );
     targets(&node, &[("down", 0)]);
     assert_eq!(call(&id, false).0, 200);
-    until("it is called", || {
-        silent.has_received("INVITE").then_some(())
-    });
+    until("it is called", || senders(&silent, "INVITE").pop());
 }
 
 /// Waits until the registration of the only trunk has this state.
@@ -365,11 +320,11 @@ fn invalid_registrations_and_removal_at_drain() {
             "{error}"
         );
     }
-    let registrar = ScriptedCarrier::start(false);
+    let registrar = scripted_carrier(false);
     let more = registering(&json!({"registrar": registrar.address.to_string(), "user": "bob"}));
     trunk(&node, "127.0.0.1:9", &more);
     registration(&node, "registered");
-    let count = || registrar.senders("REGISTER").len();
+    let count = || senders(&registrar, "REGISTER").len();
     assert_eq!(count(), 1);
     node.signal("TERM");
     assert_eq!(node.wait(), Some(0));
@@ -434,7 +389,7 @@ fn silent_registrar_retried() {
 fn replaced_trunk_keeps_registration() {
     let data = tempfile::tempdir().expect("a folder");
     let node = &Node::start(data.path(), &[]);
-    let provider = ScriptedCarrier::start(false);
+    let provider = scripted_carrier(false);
     let address = provider.address.to_string();
     let id = trunk(node, &address, &registering(&json!({})));
     registration(node, "registered");
@@ -457,11 +412,11 @@ fn replaced_trunk_keeps_registration() {
     // The health check shows that the gateway knows the replaced trunk, for which it did not register again.
     targets(node, &[("up", 200)]);
     registration(node, "registered");
-    assert_eq!(provider.senders("REGISTER").len(), 1);
+    assert_eq!(senders(&provider, "REGISTER").len(), 1);
     let none = replace(json!({"registration": {"enabled": false}}));
     assert_eq!(none["registration"], Value::Null, "{none}");
     until("it is taken back", || {
-        (provider.senders("REGISTER").len() == 2).then_some(())
+        (senders(&provider, "REGISTER").len() == 2).then_some(())
     });
     let trunk = targets(node, &[("up", 200)]);
     assert_eq!(trunk["registration"], Value::Null, "{trunk}");

@@ -2,14 +2,12 @@
 
 use std::collections::{BTreeMap, HashSet};
 use std::net::{IpAddr, SocketAddr};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
-use std::thread::JoinHandle;
-use std::time::{Duration, Instant};
+use std::sync::MutexGuard;
+use std::time::Instant;
 
 use serde_json::{Value, json};
 use tandem_sip_proto::{HeaderName, Message};
-use tandem_test_kit::{SipSocket, response, until};
+use tandem_test_kit::{Carrier, response, until};
 
 use super::Cluster;
 use crate::support::{post, twirp_write};
@@ -31,43 +29,20 @@ pub(super) struct Seen {
     call_ids: HashSet<Vec<u8>>,
 }
 
-pub(super) struct LineProvider {
-    address: SocketAddr,
-    seen: Arc<Mutex<Seen>>,
-    stop: Arc<AtomicBool>,
-    thread: Option<JoinHandle<()>>,
-}
+pub(super) struct LineProvider(Carrier<Seen>);
 
 impl LineProvider {
     pub(super) fn start() -> Self {
-        let socket = SipSocket::localhost();
-        let mut provider = Self {
-            address: socket.address(),
-            seen: Arc::default(),
-            stop: Arc::default(),
-            thread: None,
-        };
-        let seen = Arc::clone(&provider.seen);
-        let stop = Arc::clone(&provider.stop);
-        provider.thread = Some(std::thread::spawn(move || {
-            while !stop.load(Ordering::Acquire) {
-                if let Some((request, from)) = socket.receive_within(Duration::from_millis(50))
-                    && let Some(answer) = seen.lock().expect("no panics").answer(&request, from)
-                {
-                    socket.send(answer, from);
-                }
-            }
-        }));
-        provider
+        Self(Carrier::start(Seen::default(), Seen::answer))
     }
 
     pub(super) fn seen(&self) -> MutexGuard<'_, Seen> {
-        self.seen.lock().expect("no panics")
+        self.0.state()
     }
 
     /// Creates a trunk to this provider, and returns its id when every node has it.
     pub(super) fn trunk(&self, cluster: &Cluster, mut trunk: Value) -> String {
-        trunk["address"] = json!(self.address.to_string());
+        trunk["address"] = json!(self.0.address.to_string());
         trunk["numbers"] = json!(["+4930111"]);
         let path = "/twirp/livekit.SIP/CreateSIPOutboundTrunk";
         let made = twirp_write(cluster.http(0), path, &json!({ "trunk": trunk }));
@@ -86,25 +61,15 @@ impl LineProvider {
     }
 }
 
-impl Drop for LineProvider {
-    fn drop(&mut self) {
-        self.stop.store(true, Ordering::Release);
-        if let Some(thread) = self.thread.take() {
-            // A failed test has already reported why.
-            let _ = thread.join();
-        }
-    }
-}
-
 impl Seen {
-    fn answer(&mut self, request: &Message, from: SocketAddr) -> Option<String> {
+    fn answer(&mut self, request: &Message, from: SocketAddr) -> Vec<String> {
         let status = match request.method().as_bytes() {
-            b"ACK" => return None,
+            b"ACK" => return Vec::new(),
             b"REGISTER" => self.register(request, from),
             b"INVITE" => self.invite(request, from),
             _ => "200 OK",
         };
-        Some(response(request, status, ";tag=p", ""))
+        vec![response(request, status, ";tag=p", "")]
     }
 
     fn register(&mut self, request: &Message, from: SocketAddr) -> &'static str {

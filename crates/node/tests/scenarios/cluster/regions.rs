@@ -6,7 +6,7 @@ use tandem_test_kit::{require, until};
 use super::{Cluster, call_out, hang_up, number, placement};
 use crate::outbound::Provider;
 use crate::support::{post, twirp_write};
-use crate::trunk_monitoring::{ScriptedCarrier, registering};
+use crate::trunk_monitoring::{registering, scripted_carrier, senders};
 
 #[test]
 fn explain_placement_by_country() {
@@ -143,7 +143,7 @@ fn registering_node(cluster: &Cluster, observer: usize, count: usize) -> usize {
 #[test]
 fn trunk_registration_failover() {
     let mut cluster = Cluster::start();
-    let provider = ScriptedCarrier::start(false);
+    let provider = scripted_carrier(false);
     let mut trunk = registering(&json!({}));
     let more = json!({"name": "line", "address": provider.address.to_string(), "numbers": ["+4930111"],
         "health_interval": "1s"});
@@ -155,5 +155,5 @@ fn trunk_registration_failover() {
     cluster.kill(first);
     let next = registering_node(&cluster, (first + 1) % 3, 2);
     assert_ne!(next, first);
-    assert!(provider.senders("REGISTER").contains(&cluster.ip(next)));
+    assert!(senders(&provider, "REGISTER").contains(&cluster.ip(next)));
 }

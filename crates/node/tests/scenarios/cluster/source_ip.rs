@@ -10,7 +10,7 @@ use tandem_test_kit::{RtpPeer, SipSocket, response, until, wait_until};
 use super::Cluster;
 use super::line_provider::dial;
 use crate::support::{Node, twirp_write, write_node_config};
-use crate::trunk_monitoring::{ScriptedCarrier, registering, trunk};
+use crate::trunk_monitoring::{registering, scripted_carrier, senders, trunk};
 
 const FLOATING_IPS: [&str; 2] = ["127.0.0.2", "127.0.0.3"];
 
@@ -44,7 +44,7 @@ fn accept(invite: &Message, port: u16) -> String {
 #[test]
 fn requests_follow_source_ip() {
     let mut cluster = Cluster::start();
-    let carrier = ScriptedCarrier::start(false);
+    let carrier = scripted_carrier(false);
     let ip = cluster.net.ip(100);
     let mut trunk = registering(&json!({}));
     trunk["address"] = json!(carrier.address);
@@ -63,22 +63,22 @@ fn requests_follow_source_ip() {
     assert_eq!(explained["reason"], "source-ip-unavailable");
 
     for node in [1, 2] {
-        let probes = carrier.senders("OPTIONS").len();
+        let probes = senders(&carrier, "OPTIONS").len();
         restart_with(&mut cluster, node, ip);
         wait_until("the gateway places a call", || {
             dial(cluster.http(0), trunk, &format!("r{node}")).0 == 200
         });
         wait_until("the carrier gets all requests", || {
-            carrier.senders("INVITE").len() == node && carrier.senders("OPTIONS").len() > probes
+            senders(&carrier, "INVITE").len() == node && senders(&carrier, "OPTIONS").len() > probes
         });
         if node == 1 {
             cluster.stop(node);
         }
     }
     // One from each gateway: the first has not removed the Contact when it stopped.
-    assert_eq!(carrier.senders("REGISTER"), [ip, ip]);
-    assert_eq!(carrier.senders("INVITE"), [ip, ip]);
-    assert!(carrier.senders("OPTIONS").iter().all(|from| *from == ip));
+    assert_eq!(senders(&carrier, "REGISTER"), [ip, ip]);
+    assert_eq!(senders(&carrier, "INVITE"), [ip, ip]);
+    assert!(senders(&carrier, "OPTIONS").iter().all(|from| *from == ip));
 }
 
 #[test]

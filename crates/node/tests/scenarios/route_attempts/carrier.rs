@@ -2,12 +2,11 @@
 
 use std::collections::HashSet;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use bytes::Bytes;
-use tandem_sip_proto::Method;
-use tandem_test_kit::{SipSocket, response};
+use tandem_sip_proto::{Message, Method};
+use tandem_test_kit::response;
 
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub(super) enum Mode {
@@ -31,38 +30,13 @@ pub(super) struct State {
     known: HashSet<(Bytes, bool)>,
 }
 
-/// Its thread ends when it is dropped.
-pub(super) struct Carrier {
-    pub(super) address: SocketAddr,
-    state: Arc<Mutex<State>>,
+pub(super) type Carrier = tandem_test_kit::Carrier<State>;
+
+pub(super) fn start() -> Carrier {
+    Carrier::start(State::default(), answer)
 }
 
-impl Carrier {
-    pub(super) fn start() -> Self {
-        let socket = SipSocket::localhost();
-        let carrier = Self {
-            address: socket.address(),
-            state: Arc::default(),
-        };
-        let state = Arc::downgrade(&carrier.state);
-        std::thread::spawn(move || {
-            while let Some(state) = state.upgrade() {
-                serve_one(&socket, &state);
-            }
-        });
-        carrier
-    }
-
-    pub(super) fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("no panic")
-    }
-}
-
-fn serve_one(socket: &SipSocket, state: &Mutex<State>) {
-    let Some((request, node)) = socket.receive_within(Duration::from_millis(100)) else {
-        return;
-    };
-    let mut state = state.lock().expect("no panic");
+fn answer(state: &mut State, request: &Message, _: SocketAddr) -> Vec<String> {
     let is_invite = request.method() == Method::Invite;
     let has_rung = state.mode == Mode::Rings;
     if is_invite && state.known.insert((request.bytes().clone(), has_rung)) {
@@ -80,7 +54,6 @@ fn serve_one(socket: &SipSocket, state: &Mutex<State>) {
         Mode::Rings if is_invite => &["180 Ringing", "486 Busy Here"],
         Mode::Rings => &["200 OK"],
     };
-    for status in statuses {
-        socket.send(response(&request, status, ";tag=c", ""), node);
-    }
+    let respond = |status: &&str| response(request, status, ";tag=c", "");
+    statuses.iter().map(respond).collect()
 }

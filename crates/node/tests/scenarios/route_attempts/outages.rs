@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 use tandem_test_kit::{until, wait_until};
 
-use super::carrier::{Carrier, Mode};
+use super::carrier::{self, Carrier, Mode};
 use super::{ADMIN, call, set, set_in_order, trunk};
 use crate::cluster::Cluster;
 use crate::support::{Node, post, reserve_rtp_ports};
@@ -57,7 +57,7 @@ fn two_of_three_carriers_fail_at_fifty_calls_a_second() {
     // Sixty calls wait at once for the silent carrier, until it counts as failing.
     reserve_rtp_ports(data.path(), 2_000);
     let node = Node::start(data.path(), &[]);
-    let carriers = [(); 3].map(|()| Carrier::start());
+    let carriers = [(); 3].map(|()| carrier::start());
     let target = |(carrier, weight): (&Carrier, u32)| json!({"trunk_id": trunk(node.http, carrier.address, &json!({})), "weight": weight});
     let targets: Vec<_> = carriers.iter().zip([5, 3, 2]).map(target).collect();
     let set = set(node.http, &json!({"routes": [{"targets": targets}]}));
@@ -107,7 +107,7 @@ fn two_of_three_carriers_fail_at_fifty_calls_a_second() {
 fn calls_wait_only_if_all_trunks_are_at_their_rate() {
     let cluster = Cluster::start();
     let nodes = [0, 1, 2].map(|node| cluster.http(node));
-    let carriers = [(); 3].map(|()| Carrier::start());
+    let carriers = [(); 3].map(|()| carrier::start());
     carriers[0].state().mode = Mode::Unavailable;
     let paced = json!({"limits": {"calls_per_second": 5}});
     let trunks = carriers
