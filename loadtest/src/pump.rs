@@ -145,15 +145,6 @@ impl Pump {
         self.report(forwarded, spent, spent_in)
     }
 
-    /// Returns the streams.
-    #[must_use]
-    pub fn into_streams(self) -> Vec<Stream> {
-        self.senders
-            .into_iter()
-            .map(|sender| sender.stream)
-            .collect()
-    }
-
     fn wait_for(&mut self, step: u32) {
         let due = self.epoch + STEP * step;
         let now = Instant::now();

@@ -21,7 +21,7 @@ import {
   problems,
   see,
 } from "./console/browser.mjs";
-import {register} from "./console/phone.mjs";
+import {register} from "./console/phones.mjs";
 import {MARKUP, api, provision, startCall, startCalls, tokenWith} from "./console/traffic.mjs";
 
 const review = () => pressUntil(button("Review changes"), "The reason for this change");

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import {until} from "../sdks/clients.mjs";
 import {browser, button, dialog, field, follow, inspect, open, page, problems, see} from "./console/browser.mjs";
-import {call} from "./console/caller.mjs";
+import {call} from "./console/phones.mjs";
 import {api} from "./console/traffic.mjs";
 
 const NUMBER = "+15105550100";

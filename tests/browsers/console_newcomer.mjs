@@ -5,7 +5,7 @@ import {once} from "node:events";
 import {createServer} from "node:http";
 import {until} from "../sdks/clients.mjs";
 import {browser, button, dialog, field, follow, inspect, open, page, problems, see} from "./console/browser.mjs";
-import {call} from "./console/caller.mjs";
+import {call} from "./console/phones.mjs";
 import {api} from "./console/traffic.mjs";
 
 const AGENT_NUMBER = "+15105550100";

@@ -5,8 +5,7 @@ import {execFile} from "node:child_process";
 import {promisify} from "node:util";
 import {until} from "../sdks/clients.mjs";
 import {browser, button, dialog, download, field, follow, inspect, open, page, problems, see} from "./console/browser.mjs";
-import {call} from "./console/caller.mjs";
-import {startCarrier} from "./console/carrier.mjs";
+import {call, startCarrier} from "./console/phones.mjs";
 import {api} from "./console/traffic.mjs";
 
 const OPERATOR = {LIVEKIT_API_KEY: "devkey", LIVEKIT_API_SECRET: "secret"};
@@ -119,7 +118,7 @@ async function takeAndPlaceCall({number, outbound, agentKey}) {
   const hangUp = await call(number, 0, CALLER);
   await hangUp();
   await tandem(agentKey, `call create --trunk ${outbound} --to ${CALLEE} --room test --wait`);
-  assert(carrier.callerIds.has(number));
+  await until("the caller ID", () => carrier.hasCallerId(number));
   const {calls} = await api("ListCalls", {all_projects: true, from: number});
   await api("HangUpCall", {call_id: calls[0].call_id});
 }

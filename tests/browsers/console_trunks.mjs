@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import {execFileSync} from "node:child_process";
 import {until} from "../sdks/clients.mjs";
 import {browser, download, field, follow, inspect, open, page, problems, see} from "./console/browser.mjs";
-import {call} from "./console/caller.mjs";
+import {call} from "./console/phones.mjs";
 import {api} from "./console/traffic.mjs";
 
 const TRUNKS = Array.from({length: 10}, (_, n) => ({name: `Carrier ${n}`, numbers: [`+49305550${n}`]}));
