@@ -27,7 +27,7 @@ impl TimeFilter {
             .map(|time| time - time % NANOS_PER_DAY);
         let since = form.take_with(&format!("{name}>"), unix_nanos, REMEDY)?;
         let before = form.take_with(&format!("{name}<"), unix_nanos, REMEDY)?;
-        let next_day = day.map(|day| day + NANOS_PER_DAY);
+        let next_day = day.map(|day| day.saturating_add(NANOS_PER_DAY));
         let timestamp = |unix_nanos| Timestamp { unix_nanos };
         Ok(Self {
             since: since.max(day).map(timestamp),
@@ -72,6 +72,7 @@ mod tests {
             ("At=2026-11-30", true),
             ("At=2026-11-30T23:00:00Z", true),
             ("At=2026-11-29", false),
+            ("At=9999-12-31", false),
             ("At<=2026-11-30", false),
             ("At<=2026-12-01", true),
             ("At<=2026-11-30T12:00:00", false),

@@ -79,6 +79,165 @@ impl CallFinder {
         let mut start: Cursor = cursor::read(&request.page_token)?;
         let mut scanned = 0;
         loop {
+            // One more shows whether a further page exists. The batches grow while the filter passes few calls.
+            let limit = wanted
+                .saturating_add(scanned + 1)
+                .clamp(MIN_BATCH, MAX_BATCH);
+            let mut passed = start.positions.clone();
+            // Strictly by time, without the quota for refused calls. Numbered pages need the same order for every limit.
+            let (merge, answer) = self.gather(&listing, start, limit, Order::ByTime).await?;
+            let batch = merge.into_page();
+            let warning =
+                |problem: &String| format!("partial answer: {}", problem.escape_default());
+            scan.warnings.extend(answer.problems.iter().map(warning));
+            scanned += batch.calls.len();
+            for call in batch.calls.into_iter().map(CallView) {
+                let passes = filter(&call);
+                if passes && scan.calls.len() == wanted {
+                    scan.next_token = Some(write_token(&passed));
+                    return Ok(scan);
+                }
+                passed[table_of(&call)] = Some(Position::from_call(&call));
+                scan.calls.extend(passes.then_some(call));
+            }
+            let Some(next) = batch.next else {
+                return Ok(scan);
+            };
+            if scanned >= MAX_SCANNED || listing.is_late() {
+                scan.next_token = Some(write_token(&next.positions));
+                return Ok(scan);
+            }
+            start = next;
+        }
+    }
+
+    /// `ListCalls`: one page of the calls of all nodes that answer, the latest first. A page that is short or empty has a
+    /// token too, unless it is the last.
+    ///
+    /// # Errors
+    /// `invalid_argument` for a wrong filter or page token.
+    pub async fn list(
+        &self,
+        context: &Context,
+        request: wire::ListCallsRequest,
+    ) -> Outcome<wire::ListCallsResponse> {
+        let listing = Listing::new(context, &request)?;
+        // Only the asking node cuts the page, after it has merged the calls of all nodes.
+        if context.is_forwarded {
+            let part = cursor::read(&request.page_token)?;
+            return Ok(self.own_part(&listing, &part).await.into());
+        }
+        let start = cursor::read(&request.page_token)?;
+        let limit = PAGE_SIZE.of(request.limit);
+        let (mut merge, mut answer) = self
+            .gather(&listing, start, limit, Order::AdmittedFirst)
+            .await?;
+        // Over gRPC a page must also fit into the client's largest message.
+        if let Some(max_len) = context.max_page_len
+            && let Some(longest) = merge.calls().map(wire::Call::encoded_len).max()
+        {
+            merge.shorten(max_len / (longest + CALL_OVERHEAD));
+        }
+        let page = merge.into_page();
+        answer.calls = page.calls;
+        answer.next_page_token = page.next.as_ref().map(write_token).unwrap_or_default();
+        Ok(answer.into())
+    }
+
+    /// Asks the nodes until a page is ready. The response has only the fields that say what is missing.
+    async fn gather(
+        &self,
+        listing: &Listing<'_>,
+        start: Cursor,
+        limit: usize,
+        order: Order,
+    ) -> Result<(Merge, wire::ListCallsResponse), ApiError> {
+        let mut answer = listing.empty_response();
+        let mut nodes = vec![self.plane.node_id()];
+        // Other nodes have only copies of this one's calls.
+        if !listing.context.is_forwarded && listing.request.node_id != self.plane.node_id() {
+            for (node, is_running) in self.forwarder.other_members() {
+                if is_running {
+                    nodes.push(node);
+                } else {
+                    listing.context.missing_nodes.add([node]);
+                    answer.unreachable_nodes += 1;
+                }
+            }
+        }
+        // A busy node needs seconds for a page of an export, which would otherwise go on without its records.
+        let timeout = if listing.has_ended_calls() && limit > MAX_QUICK_PAGE {
+            LONG_WORK_TIMEOUT
+        } else {
+            NODE_TIMEOUT
+        };
+        let mut merge = Merge::new(start, limit, order, nodes.into_iter());
+        loop {
+            let requests = merge.next_round();
+            let mut asked = Vec::new();
+            for (node, request) in &requests {
+                asked.push(self.part(listing, *node, request, timeout));
+            }
+            let parts = join_all(asked).await;
+            for ((node, request), part) in requests.iter().zip(parts) {
+                let Some(part) = part else {
+                    merge.give_up(*node);
+                    answer.unreachable_nodes += 1;
+                    continue;
+                };
+                answer.problems.extend(part.problems);
+                let stops = cursor::read(&part.next_page_token)?;
+                merge.add(*node, request, part.calls, stops);
+            }
+            if requests.is_empty() || listing.is_late() {
+                break;
+            }
+        }
+        // Every voter reports a loss.
+        answer.problems.sort();
+        answer.problems.dedup();
+        Ok((merge, answer))
+    }
+
+    /// `None` if the node does not answer.
+    async fn part(
+        &self,
+        listing: &Listing<'_>,
+        node: u64,
+        part: &PartRequest,
+        timeout: Duration,
+    ) -> Option<wire::ListCallsResponse> {
+        if node == self.plane.node_id() {
+            // Boxed, so that the futures for all other nodes stay small.
+            return Some(Box::pin(self.own_part(listing, part)).await);
+        }
+        let request = wire::ListCallsRequest {
+            page_token: write_token(part),
+            ..listing.request.clone()
+        };
+        let request = Request::protobuf(listing.context, &request);
+        let reply = self
+            .forwarder
+            .ask_node(node, (ADMIN_SERVICE, "ListCalls"), &request, timeout)
+            .await?;
+        reply.read().ok()
+    }
+
+    /// The latest calls of each table of this node. They are in no order, and some are there twice.
+    async fn own_part(&self, listing: &Listing<'_>, part: &PartRequest) -> wire::ListCallsResponse {
+        let Listing {
+            context, projects, ..
+        } = *listing;
+        let since = listing.query.since;
+        let mut answer = listing.empty_response();
+        let mut reader = if listing.has_ended_calls() {
+            answer.problems.extend(self.records.losses(since));
+            Some(self.records.reader(context).await)
+        } else {
+            None
+        };
+        let mut stops = Positions::default();
+        for table in Table::ALL {
             // A page, and one more call that shows whether a further page exists.
             let limit = part.counts[table].min(PAGE_SIZE.max + 1);
             if limit == 0 {

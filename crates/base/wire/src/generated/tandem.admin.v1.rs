@@ -1488,7 +1488,7 @@ pub struct Gateway {
     pub node_id: u64,
     #[prost(string, tag = "2")]
     pub region: ::prost::alloc::string::String,
-    /// Empty if the gateway runs release 0.2.0, or cannot tell its address and has no `sip.advertised_ip`.
+    /// Empty if the gateway cannot tell its address and has no `sip.advertised_ip`.
     #[prost(message, repeated, tag = "3")]
     pub sip_addresses: ::prost::alloc::vec::Vec<GatewayAddress>,
 }
@@ -2811,7 +2811,7 @@ pub struct ListCallsResponse {
     /// Why stored calls are missing, such as a database that does not answer. Empty if none are.
     #[prost(string, repeated, tag = "5")]
     pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether the list covers all projects. A node with release 0.2.0 ignores that field of the request.
+    /// Whether the list covers all projects.
     #[prost(bool, tag = "6")]
     pub all_projects: bool,
 }

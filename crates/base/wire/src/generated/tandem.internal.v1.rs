@@ -6795,7 +6795,7 @@ pub mod successor_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Successor", "EndMoved"));
             self.inner.unary(req, path, codec).await
         }
-        /// Reports whether the audio of a call that has moved here has followed. Changes nothing. Release 0.2.0 lacks it.
+        /// Reports whether the audio of a call that has moved here has followed. Changes nothing.
         pub async fn check_audio(
             &mut self,
             request: impl tonic::IntoRequest<super::CheckAudioRequest>,
@@ -6849,7 +6849,7 @@ pub mod successor_server {
             &self,
             request: tonic::Request<super::EndMovedRequest>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::EndMovedReply>, tonic::Status>> + Send;
-        /// Reports whether the audio of a call that has moved here has followed. Changes nothing. Release 0.2.0 lacks it.
+        /// Reports whether the audio of a call that has moved here has followed. Changes nothing.
         fn check_audio(
             &self,
             request: tonic::Request<super::CheckAudioRequest>,
@@ -7538,7 +7538,7 @@ pub struct SendPacketRequest {
     pub session: u64,
     #[prost(message, optional, tag = "2")]
     pub packet: ::core::option::Option<Packet>,
-    /// The packet is for all other participants, and its `peer` is empty. A node of release 0.3.0 gives it to nobody.
+    /// The packet is for all other participants, and its `peer` is empty.
     #[prost(bool, tag = "3")]
     pub is_for_all: bool,
     /// Only participants that may receive the input of calls get it.
@@ -10394,7 +10394,6 @@ pub struct KnownDestination {
 #[repr(i32)]
 pub enum UsageReportKind {
     /// Sent to all nodes, which in turn send all nodes the counts of these owners that they have held back.
-    /// Release 0.3.0 sends only this kind.
     Unspecified = 0,
     /// Sent to all nodes.
     Broadcast = 1,
@@ -10540,7 +10539,7 @@ pub mod usage_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Usage", "Exchange"));
             self.inner.unary(req, path, codec).await
         }
-        /// Returns the receiver's own counts, and those of others that it has collected. Release 0.3.0 lacks it.
+        /// Returns the receiver's own counts, and those of others that it has collected.
         pub async fn list_counts(
             &mut self,
             request: impl tonic::IntoRequest<super::ListCountsRequest>,
@@ -10584,7 +10583,7 @@ pub mod usage_server {
             &self,
             request: tonic::Request<super::UsageReport>,
         ) -> impl Future<Output = std::result::Result<tonic::Response<super::UsageReport>, tonic::Status>> + Send;
-        /// Returns the receiver's own counts, and those of others that it has collected. Release 0.3.0 lacks it.
+        /// Returns the receiver's own counts, and those of others that it has collected.
         fn list_counts(
             &self,
             request: tonic::Request<super::ListCountsRequest>,
@@ -12292,10 +12291,10 @@ pub struct HeartbeatReply {
     pub cut_revision: u64,
     #[prost(bool, tag = "32")]
     pub cut_keeps_envelope: bool,
-    /// Whether the node stores changes promptly, and has the vault key. Release 0.3.0 leaves it out.
+    /// Whether the node stores changes promptly, and has the vault key.
     #[prost(bool, tag = "33")]
     pub is_healthy: bool,
-    /// Whether the node collects and fetches counts of usage. Release 0.3.0 leaves it out, and must be sent every change.
+    /// Always true. Only release 0.4.0 reads it, and sends every change of usage to a node without it.
     #[prost(bool, tag = "40")]
     pub collects_usage: bool,
     /// Absent without TLS.

@@ -130,7 +130,6 @@ pub struct SnapshotHead {
     /// How many of the latest revisions change no setting: audit entries, and the records of joins and certificates.
     #[prost(uint64, tag = "110")]
     pub revisions_since_change: u64,
-    /// Release 0.2.0 ignores this field.
     #[prost(message, repeated, tag = "111")]
     pub project_writes: ::prost::alloc::vec::Vec<ProjectWrites>,
     #[prost(message, repeated, tag = "112")]
@@ -405,7 +404,7 @@ pub struct Description {
     /// The number of fields of tandem.events.v1 that the node can read. Release 0.2.0 leaves it out.
     #[prost(uint32, optional, tag = "8")]
     pub schema_level: ::core::option::Option<u32>,
-    /// How long the node expects a write to its disk to take. Release 0.3.0 leaves it out.
+    /// How long the node expects a write to its disk to take.
     #[prost(uint32, tag = "9")]
     pub write_latency_ms: u32,
 }

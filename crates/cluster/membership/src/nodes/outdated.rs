@@ -2,7 +2,7 @@
 
 use tandem_consensus::{NodeId, SchemaLevel};
 
-use super::{HEARTBEAT_EXPIRY, Nodes};
+use super::{HEARTBEAT_EXPIRY, Incarnation, NodeState, Nodes};
 
 /// A running member whose release is older than [`SchemaLevel::OLDEST_PEER`].
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -17,13 +17,17 @@ pub struct OutdatedMember {
 }
 
 impl Nodes {
-    /// Judges only by recent heartbeats, because the stored levels are stale after an upgrade with all nodes stopped.
+    /// Judges only members that have answered this node lately. The stored levels are stale after an upgrade with all nodes
+    /// stopped, and gossip passes on the last report of a member that has stopped.
     #[must_use]
     pub fn outdated_member(&self) -> Option<OutdatedMember> {
         let outdated = |node| {
             let (heartbeat, age) = self.heartbeat_of(node)?;
+            let liveness = self.members.detector().liveness(node)?;
+            let answers = liveness.state == NodeState::Alive
+                && liveness.incarnation != Incarnation::default();
             let version = heartbeat.version;
-            (age < HEARTBEAT_EXPIRY && heartbeat.schema_level.is_too_old())
+            (answers && age < HEARTBEAT_EXPIRY && heartbeat.schema_level.is_too_old())
                 .then_some(OutdatedMember { node, version })
         };
         self.peers().others().into_iter().find_map(outdated)

@@ -25,7 +25,7 @@ use crate::{Data, Key, ParticipantHandle, Rooms};
 
 /// Metadata key of a redirect, with the id of the node to ask instead.
 pub(crate) const ELSEWHERE: &str = "tandem-node";
-/// Metadata key of the response to a packet for everybody, if it is delivered.
+/// Metadata key of the response to a packet for everybody, if it is delivered. Only release 0.4.0 reads it.
 pub(crate) const DELIVERED: &str = "tandem-delivered";
 
 /// Serves `tandem.internal.v1.Rooms`.
