@@ -6,6 +6,7 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use smart_default::SmartDefault;
 use tandem_api::{AccessConfig, ClientLimits};
 use tandem_limits::LockoutPolicy;
 use tandem_model::{AllowedDestinations, Quota, UsageLimits};
@@ -90,37 +91,29 @@ impl Api {
 }
 
 /// Limits for each IPv4 address and IPv6 /64.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct SourceLimits {
     /// Connections to each port that have not sent a valid token yet.
     #[schemars(range(min = 1, max = 2_048))]
+    #[default(ClientLimits::default().anonymous_connections)]
     anonymous_connections: usize,
     /// Requests a second without a valid token.
     #[schemars(range(min = 0, max = MAX_LIMIT))]
+    #[default(ClientLimits::default().anonymous_requests_per_second)]
     anonymous_requests_per_second: u32,
     /// Requests a second with a valid token. All of them may come through one proxy.
     #[schemars(range(min = 0, max = MAX_LIMIT))]
+    #[default(ClientLimits::default().requests_per_second)]
     requests_per_second: u32,
     /// Forged tokens that begin a lock-out.
     #[schemars(range(min = 0, max = MAX_LIMIT))]
+    #[default(ClientLimits::default().lockout.failures)]
     auth_failures: u32,
     /// How long forged tokens are counted, and how long a lock-out lasts.
     #[serde(with = "Between::<SECOND, DAY>")]
+    #[default(ClientLimits::default().lockout.duration)]
     lockout: Duration,
-}
-
-impl Default for SourceLimits {
-    fn default() -> Self {
-        let limits = ClientLimits::default();
-        Self {
-            anonymous_connections: limits.anonymous_connections,
-            anonymous_requests_per_second: limits.anonymous_requests_per_second,
-            requests_per_second: limits.requests_per_second,
-            auth_failures: limits.lockout.failures,
-            lockout: limits.lockout.duration,
-        }
-    }
 }
 
 impl SourceLimits {

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use tandem_consensus::Distance;
 
 use super::loopback;
@@ -13,7 +14,7 @@ use crate::config::duration::{Between, DAY, SECOND};
 use crate::config::syntax::{host_and_port, region_name, socket_address};
 
 /// The cluster of a node.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Cluster {
     /// Name of the cluster. Nodes of other clusters are rejected. Required, except with `--init` and `--join`.
@@ -21,6 +22,7 @@ pub struct Cluster {
     pub name: String,
     /// Address and port for connections from other nodes.
     #[serde(deserialize_with = "socket_address")]
+    #[default(loopback(7883))]
     pub listen: SocketAddr,
     /// `host:port` where other nodes reach this one, if it differs from `listen`.
     #[serde(deserialize_with = "host_and_port")]
@@ -43,6 +45,7 @@ pub struct Cluster {
     /// How long a node that has joined with a token or secret and has no vote may stay away before it is removed. The leader's
     /// setting applies.
     #[serde(with = "Between::<{ 5 * SECOND }, { 365 * DAY }>")]
+    #[default(Duration::from_hours(1))]
     pub remove_gateways_after: Duration,
     /// On SIGTERM, hands the node's calls and data on, and then leaves the cluster. For autoscaled gateways: it needs a node
     /// that has joined with a token or secret and is no voter.
@@ -51,6 +54,7 @@ pub struct Cluster {
     #[serde(skip)]
     pub is_managed: bool,
     /// The timeouts between voters. The leader's setting applies.
+    #[default(ClusterTiming::Auto)]
     pub timing: ClusterTiming,
     /// The region whose voters should lead; by default any.
     #[serde(deserialize_with = "region_name")]
@@ -58,30 +62,10 @@ pub struct Cluster {
     /// How long the certificates last that this node signs as a voter. Nodes renew theirs after half of this time.
     #[serde(with = "Between::<{ 5 * SECOND }, { 90 * DAY }>")]
     #[schemars(with = "Between<{ 5 * SECOND }, { 90 * DAY }>")]
+    #[default(Duration::from_millis(7 * DAY))]
     pub certificate_lifetime: Duration,
     /// Certificates for TLS between nodes; required unless `listen` is a loopback address or `insecure` is set.
     pub tls: Option<Tls>,
-}
-
-impl Default for Cluster {
-    fn default() -> Self {
-        Self {
-            name: String::new(),
-            listen: loopback(7883),
-            advertised: None,
-            advertised_http: None,
-            insecure: false,
-            join_secret_file: None,
-            voter_secret_file: None,
-            remove_gateways_after: Duration::from_hours(1),
-            leave_on_stop: false,
-            is_managed: false,
-            timing: ClusterTiming::Auto,
-            leader_region: None,
-            certificate_lifetime: Duration::from_millis(7 * DAY),
-            tls: None,
-        }
-    }
 }
 
 /// PEM files for TLS between nodes.

@@ -4,24 +4,30 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 
 use crate::config::duration::{Between, MINUTE, SECOND};
 
 /// Calls that outlive their gateway.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Failover {
     /// Whether this node copies its calls, and takes over those of failed gateways.
+    #[default(true)]
     pub enabled: bool,
     /// How long a gateway may be silent before its standby offers to continue its calls. Set the same value on all nodes.
     #[serde(with = "Between::<SECOND, { 10 * MINUTE }>")]
+    #[default(Duration::from_secs(1))]
     pub silence_timeout: Duration,
     /// How long after a failure calls are still continued.
     #[serde(with = "Between::<{ 5 * SECOND }, { 10 * MINUTE }>")]
+    #[default(Duration::from_secs(60))]
     pub max_outage: Duration,
     /// How long a floating address may take to reach its next host. Until then, its calls get no re-INVITE from another
     /// address. At most half of `max_outage`, to which the default is lowered.
     #[serde(with = "Between::<{ 2 * SECOND }, { 5 * MINUTE }>")]
+    // An Elastic IP of AWS takes up to 20 s, and the failure must be noticed first.
+    #[default(Duration::from_secs(25))]
     pub address_timeout: Duration,
 }
 
@@ -31,17 +37,5 @@ impl Failover {
     #[must_use]
     pub fn effective_address_timeout(&self) -> Duration {
         self.address_timeout.min(self.max_outage / 2)
-    }
-}
-
-impl Default for Failover {
-    fn default() -> Self {
-        Self {
-            enabled: true,
-            silence_timeout: Duration::from_secs(1),
-            max_outage: Duration::from_secs(60),
-            // An Elastic IP of AWS takes up to 20 s, and the failure must be noticed first.
-            address_timeout: Duration::from_secs(25),
-        }
     }
 }

@@ -4,19 +4,22 @@ use std::str::FromStr;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use smart_default::SmartDefault;
 use tandem_model::CountryCode;
 
 use crate::config::syntax::{distinct, parse_text, region_name};
 
 /// Identity and roles of a node.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Node {
     /// Id of the node in the log. It is permanent.
     #[schemars(range(min = 1))]
+    #[default(1)]
     pub id: u64,
     /// Region of the node's calls.
     #[serde(deserialize_with = "region_name")]
+    #[default("local")]
     pub region: String,
     /// Countries that outbound calls from here may reach, as ISO 3166-1 alpha-2. If empty, all countries that are
     /// routed to the region.
@@ -24,18 +27,8 @@ pub struct Node {
     pub countries: Vec<Country>,
     /// The tasks of this node. A node without `[cluster]` needs all of them.
     #[serde(deserialize_with = "distinct")]
+    #[default(Role::ALL.to_vec())]
     pub roles: Vec<Role>,
-}
-
-impl Default for Node {
-    fn default() -> Self {
-        Self {
-            id: 1,
-            region: "local".to_owned(),
-            countries: Vec::new(),
-            roles: Role::ALL.to_vec(),
-        }
-    }
 }
 
 impl Node {

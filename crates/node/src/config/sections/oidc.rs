@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use smart_default::SmartDefault;
 use tandem_http_client::{HttpClient, Networks};
 use tandem_model::{ProjectId, Role};
 use tandem_oidc::{Issuer, Settings};
@@ -30,7 +31,7 @@ const OWN_PARAMETERS: [&str; 9] = [
 ];
 
 /// The OpenID Connect provider at which people sign in.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["issuer", "client_id"]))]
 pub struct Oidc {
@@ -49,13 +50,16 @@ pub struct Oidc {
     scopes: Vec<String>,
     /// Time after a sign-in during which its token is renewed; after that, the person signs in again.
     #[serde(with = "Between::<SECOND, { 90 * DAY }>")]
+    #[default(Duration::from_hours(12))]
     max_session_age: Duration,
     /// The claim of the ID token that names a person in the history. Without that claim, or with an `email` that is not
     /// verified, the subject does.
     #[schemars(length(min = 1))]
+    #[default("email")]
     name_claim: String,
     /// The claim of the ID token with a person's groups: its name, or a path such as `realm_access.roles`.
     #[schemars(length(min = 1))]
+    #[default("groups")]
     groups_claim: String,
     /// PEM file with the CAs of the provider's certificate; without it, the public ones.
     #[schemars(length(min = 1))]
@@ -66,25 +70,6 @@ pub struct Oidc {
     projects: BTreeMap<String, GroupsByRole>,
     /// Further parameters of the provider's sign-in page, such as `prompt`. An empty value removes one.
     parameters: BTreeMap<String, String>,
-}
-
-impl Default for Oidc {
-    fn default() -> Self {
-        Self {
-            issuer: String::new(),
-            client_id: String::new(),
-            client_secret: None,
-            secret_in_body: false,
-            scopes: Vec::new(),
-            max_session_age: Duration::from_hours(12),
-            name_claim: "email".to_owned(),
-            groups_claim: "groups".to_owned(),
-            ca: None,
-            roles: GroupsByRole::default(),
-            projects: BTreeMap::new(),
-            parameters: BTreeMap::new(),
-        }
-    }
 }
 
 /// The groups of each role.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
+use smart_default::SmartDefault;
 use tandem_api::{CallLayout, RecordingsConfig};
 use tandem_http_client::Networks;
 use tandem_model::Region;
@@ -21,7 +22,7 @@ use crate::config::values::Secret;
 const MAX_KEYS: usize = 8;
 
 /// Audio recordings. Each node makes and keeps those of its own rooms.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Recordings {
     /// Directory of the files; by default `recordings` in `storage.dir`.
@@ -30,10 +31,12 @@ pub struct Recordings {
     /// The files of a recorded call.
     #[serde(deserialize_with = "layout")]
     #[schemars(with = "String", extend("enum" = ["stereo", "mix", "speakers"]))]
+    #[default(CallLayout::Stereo)]
     pub layout: CallLayout,
     /// Format of the files.
     #[serde(deserialize_with = "file_format")]
     #[schemars(with = "String", extend("enum" = ["wav", "ogg"]))]
+    #[default(Format::Wav)]
     pub format: Format,
     /// Sample rate of recorded calls in hertz; by default that of the call's codec, at most 16000.
     #[serde(deserialize_with = "sample_rate")]
@@ -58,24 +61,6 @@ pub struct Recordings {
     pub public_url: Option<String>,
     /// A bucket that ended recordings move to.
     pub s3: Option<S3>,
-}
-
-impl Default for Recordings {
-    fn default() -> Self {
-        Self {
-            dir: None,
-            layout: CallLayout::Stereo,
-            format: Format::Wav,
-            sample_rate: None,
-            encrypt: false,
-            retention: Duration::ZERO,
-            announcement: String::new(),
-            pause_keys: String::new(),
-            resume_keys: String::new(),
-            public_url: None,
-            s3: None,
-        }
-    }
 }
 
 impl Recordings {

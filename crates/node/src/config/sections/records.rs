@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use tandem_call_store::{PostgresConfig, Retention, StoreConfig, StoreError};
 use tandem_model::Region;
 
@@ -16,7 +17,7 @@ use crate::config::syntax::region_name;
 use crate::config::values::Secret;
 
 /// The database of call records, SIP traces and statistics. `limits.call_retention` says how long records are kept.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Records {
     /// Directory of this node's database, and of the records that wait for PostgreSQL; by default `records` in `storage.dir`.
@@ -32,27 +33,16 @@ pub struct Records {
     /// Approximate size of a database above which its oldest records and traces are deleted. By default, a node's SQLite file
     /// may have 20 GB, and only their age limits the records in PostgreSQL.
     #[schemars(range(min = 1_000_000, max = 1_000_000_000_000_000_u64))]
+    #[default(Retention::default().max_bytes)]
     pub max_bytes: Option<u64>,
     /// How long the SIP trace of a call that ended normally is kept; `0s` stores none.
     #[serde(with = "Between::<0, { 100 * 365 * DAY }>")]
+    #[default(Retention::default().traces)]
     pub trace_retention: Duration,
     /// How long the SIP trace of a failed call is kept; `0s` stores none.
     #[serde(with = "Between::<0, { 100 * 365 * DAY }>")]
+    #[default(Retention::default().failed_traces)]
     pub failed_trace_retention: Duration,
-}
-
-impl Default for Records {
-    fn default() -> Self {
-        let retention = Retention::default();
-        Self {
-            dir: None,
-            postgres_url: None,
-            postgres_location: None,
-            max_bytes: retention.max_bytes,
-            trace_retention: retention.traces,
-            failed_trace_retention: retention.failed_traces,
-        }
-    }
 }
 
 impl Records {

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use smart_default::SmartDefault;
 use tandem_livekit_client::ServerUrl;
 
 use crate::config::duration::{Between, DAY, MINUTE, SECOND};
@@ -11,7 +12,7 @@ use crate::config::syntax::{parse_text, region_name};
 use crate::config::values::Secret;
 
 /// Defaults for rooms that a client created. Rooms that a call created close with their last participant.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Rooms {
     /// The server that has the rooms; the same on all nodes.
@@ -20,21 +21,12 @@ pub struct Rooms {
     pub livekit: Option<LiveKit>,
     /// How long a room waits for its first participant.
     #[serde(with = "Between::<0, DAY>")]
+    #[default(Duration::from_secs(5 * 60))]
     pub empty_timeout: Duration,
     /// How long a room stays open after its last participant left.
     #[serde(with = "Between::<0, DAY>")]
+    #[default(Duration::from_secs(20))]
     pub departure_timeout: Duration,
-}
-
-impl Default for Rooms {
-    fn default() -> Self {
-        Self {
-            backend: Backend::default(),
-            livekit: None,
-            empty_timeout: Duration::from_secs(5 * 60),
-            departure_timeout: Duration::from_secs(20),
-        }
-    }
 }
 
 /// The server that has the rooms; written `tandem` or `livekit`.
@@ -49,7 +41,7 @@ pub enum Backend {
 }
 
 /// An existing LiveKit server, whose rooms calls join.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["url", "api_key", "api_secret"]))]
 pub struct LiveKit {
@@ -60,32 +52,22 @@ pub struct LiveKit {
     #[schemars(length(min = 1))]
     pub api_key: String,
     /// The secret of `api_key`.
+    #[default(Secret::new(""))]
     pub api_secret: Secret,
     /// Region of the server, its agents and its recordings. Without it, calls that are bound to regions are refused.
     #[serde(deserialize_with = "region_name")]
     pub region: Option<String>,
     /// How long a call continues without its room.
     #[serde(with = "Between::<SECOND, { 10 * MINUTE }>")]
+    #[default(Duration::from_secs(30))]
     pub reconnect_timeout: Duration,
     /// Whether agents that are missing or lost are dispatched again.
+    #[default(true)]
     pub supervise_agents: bool,
     /// How long an agent may give no sign of life.
     #[serde(with = "Between::<SECOND, { 10 * MINUTE }>")]
+    #[default(Duration::from_secs(2))]
     pub agent_timeout: Duration,
-}
-
-impl Default for LiveKit {
-    fn default() -> Self {
-        Self {
-            url: String::new(),
-            api_key: String::new(),
-            api_secret: Secret::new(""),
-            region: None,
-            reconnect_timeout: Duration::from_secs(30),
-            supervise_agents: true,
-            agent_timeout: Duration::from_secs(2),
-        }
-    }
 }
 
 fn server_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {

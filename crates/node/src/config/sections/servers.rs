@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use smart_default::SmartDefault;
 use tandem_limits::LocalSites;
 
 use super::loopback;
@@ -13,11 +14,12 @@ use crate::config::syntax::{address_like, distinct, parse_text, socket_address};
 use crate::config::values::{Network, Secret};
 
 /// HTTP server for Twirp, REST, health and metrics.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Http {
     /// Address and port; port 0 picks a free one.
     #[serde(deserialize_with = "socket_address")]
+    #[default(loopback(7880))]
     pub listen: SocketAddr,
     /// Whether to use TLS, with the certificates of `sip.tls`.
     pub tls: bool,
@@ -33,9 +35,13 @@ pub struct Http {
     pub trusted_proxies: Vec<Network>,
     /// Maximum size of a request body in bytes; larger ones get 413.
     #[schemars(range(min = 1 << 10, max = 1 << 30))]
+    // The limit of LiveKit's server.
+    #[default(10 << 20)]
     pub max_body_bytes: usize,
     /// Timeout of a request.
     #[serde(with = "Timeout")]
+    // LiveKit's SDKs also give up after 30 s.
+    #[default(Duration::from_secs(30))]
     pub request_timeout: Duration,
     /// A URL that leads only to nodes of this region, such as `wss://eu.example.com`. The agents of calls that are bound to
     /// regions connect to it; by default to the URL of their worker.
@@ -46,42 +52,16 @@ pub struct Http {
     pub local_sites: Option<LocalSites>,
 }
 
-impl Default for Http {
-    fn default() -> Self {
-        Self {
-            listen: loopback(7880),
-            tls: false,
-            local_listen: None,
-            public_url: None,
-            trusted_proxies: Vec::new(),
-            // The limit of LiveKit's server.
-            max_body_bytes: 10 << 20,
-            // LiveKit's SDKs also give up after 30 s.
-            request_timeout: Duration::from_secs(30),
-            region_url: None,
-            local_sites: None,
-        }
-    }
-}
-
 /// gRPC server for the same services.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Grpc {
     /// Address and port; port 0 picks a free one.
     #[serde(deserialize_with = "socket_address")]
+    #[default(loopback(7882))]
     pub listen: SocketAddr,
     /// Whether to use TLS, with the certificates of `sip.tls`.
     pub tls: bool,
-}
-
-impl Default for Grpc {
-    fn default() -> Self {
-        Self {
-            listen: loopback(7882),
-            tls: false,
-        }
-    }
 }
 
 /// Access to `/metrics`. By default it is open, at the address of HTTP.

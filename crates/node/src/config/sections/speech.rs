@@ -3,6 +3,7 @@
 use schemars::JsonSchema;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
+use smart_default::SmartDefault;
 use tandem_model::{Region, WebhookUrl};
 use tandem_prompts::SpeechService;
 use tandem_ssml::{Language, VoiceName, Voices};
@@ -12,15 +13,17 @@ use crate::config::syntax::region_name;
 use crate::config::values::Secret;
 
 /// The voice of `<Say>` and of spoken announcements.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Speech {
     /// A server in the form of OpenAI's speech API, such as `https://api.openai.com/v1/audio/speech`. Without it, and whenever it
     /// fails, the built-in English voice speaks.
     pub url: Option<ReceiverUrl>,
     /// The model that the server is asked for.
+    #[default("tts-1")]
     pub model: String,
     /// The voice that the server is asked for.
+    #[default("alloy")]
     pub voice: String,
     /// The bearer token for the server.
     pub api_key: Option<Secret>,
@@ -37,6 +40,7 @@ pub struct Speech {
     /// Concurrent requests that each project may always have at each server. It gets more while the server keeps up. Raise
     /// this for a hosted service.
     #[schemars(range(min = 1, max = 128))]
+    #[default(2)]
     pub project_requests: usize,
     /// Voices for other languages, and for the names of Twilio's voices.
     pub voices: Vec<SpeechVoice>,
@@ -65,22 +69,6 @@ pub struct SpeechVoice {
     /// another server.
     #[serde(deserialize_with = "region_name")]
     pub location: Option<String>,
-}
-
-impl Default for Speech {
-    fn default() -> Self {
-        Self {
-            url: None,
-            model: "tts-1".to_owned(),
-            voice: "alloy".to_owned(),
-            api_key: None,
-            location: None,
-            language: None,
-            multilingual: false,
-            project_requests: 2,
-            voices: Vec::new(),
-        }
-    }
 }
 
 impl Speech {

@@ -5,15 +5,17 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 
 use crate::config::duration::{Between, DAY};
 
 /// Data storage.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Storage {
     /// Directory for this node alone; created if missing.
     #[schemars(length(min = 1))]
+    #[default(PathBuf::from("./tandem-data"))]
     pub dir: PathBuf,
 }
 
@@ -22,14 +24,6 @@ impl Storage {
     #[must_use]
     pub fn recording_index(&self) -> PathBuf {
         self.dir.join("recording-index")
-    }
-}
-
-impl Default for Storage {
-    fn default() -> Self {
-        Self {
-            dir: PathBuf::from("./tandem-data"),
-        }
     }
 }
 

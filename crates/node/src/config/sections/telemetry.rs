@@ -2,30 +2,24 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use tandem_telemetry::instruments::DEFAULT_MAX_TRUNKS;
 
 /// Logs and metrics.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Telemetry {
     /// Filter for log lines: a level, or levels by target such as `info,tandem_gateway=debug`. `RUST_LOG` overrides it.
     #[schemars(length(min = 1))]
+    #[default("info")]
     pub log: String,
     /// Format of log lines.
+    #[default(LogFormat::Text)]
     pub log_format: LogFormat,
     /// How many trunks get metrics of their own, 33 series each. Trunks whose first call comes later share the label
     /// `other`.
+    #[default(DEFAULT_MAX_TRUNKS)]
     pub max_trunks: u16,
-}
-
-impl Default for Telemetry {
-    fn default() -> Self {
-        Self {
-            log: "info".to_owned(),
-            log_format: LogFormat::Text,
-            max_trunks: DEFAULT_MAX_TRUNKS,
-        }
-    }
 }
 
 /// Format of log lines; written `text` or `json`.

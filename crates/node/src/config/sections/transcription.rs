@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use tandem_model::{Region, WebhookUrl};
 use tandem_transcriber::Recogniser;
 
@@ -13,13 +14,14 @@ use crate::config::syntax::region_name;
 use crate::config::values::Secret;
 
 /// Speech recognition for `<Gather input="speech">`, `<ConversationRelay>` and `<Record transcribe>`.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Transcription {
     /// A server in the form of OpenAI's transcription API, such as `https://api.openai.com/v1/audio/transcriptions`. Without
     /// it, calls that need one get the notice `transcription-not-configured`.
     pub url: Option<ReceiverUrl>,
     /// The model that the server is asked for; empty to let the server choose.
+    #[default("whisper-1")]
     pub model: String,
     /// The bearer token for the server.
     pub api_key: Option<Secret>,
@@ -32,29 +34,17 @@ pub struct Transcription {
     /// Time that a caller waits for the server; after that, the call gets `transcription-timeout`. A recorded message may
     /// take its own length in addition.
     #[serde(with = "Between::<{ SECOND / 10 }, { 2 * MINUTE }>")]
+    #[default(Duration::from_secs(10))]
     pub timeout: Duration,
     /// Maximum concurrent requests of this node; further ones wait. One project gets at most seven eighths.
     #[schemars(range(min = 1, max = 4_096))]
+    #[default(64)]
     pub max_requests: usize,
     /// Concurrent requests that each project may always have at the server. It gets more while the server keeps up. Raise
     /// this for a hosted service.
     #[schemars(range(min = 1, max = 4_096))]
+    #[default(2)]
     pub project_requests: usize,
-}
-
-impl Default for Transcription {
-    fn default() -> Self {
-        Self {
-            url: None,
-            model: "whisper-1".to_owned(),
-            api_key: None,
-            location: None,
-            confidence: false,
-            timeout: Duration::from_secs(10),
-            max_requests: 64,
-            project_requests: 2,
-        }
-    }
 }
 
 impl Transcription {

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use smart_default::SmartDefault;
 use tandem_api::LiveKitWebhooks;
 use tandem_http_client::{HttpClient, Networks};
 use tandem_model::WebhookUrl;
@@ -19,7 +20,7 @@ use crate::config::syntax::{distinct, parse_text};
 use crate::config::values::Network;
 
 /// Delivery of events to HTTP endpoints.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Webhooks {
     /// Endpoints that receive the events of this node in LiveKit's form. They may be in any network.
@@ -39,9 +40,11 @@ pub struct Webhooks {
     /// Attempts before an event is set aside; by default it is retried for four hours. The delays double from 1 s up to
     /// a minute.
     #[schemars(range(min = 1, max = 10_000))]
+    #[default(RetryPolicy::default().attempts)]
     pub attempts: Option<u32>,
     /// Timeout of one attempt.
     #[serde(with = "Between::<{ SECOND / 10 }, { 2 * MINUTE }>")]
+    #[default(RetryPolicy::default().timeout)]
     pub timeout: Duration,
     /// CA that signs the certificates of the endpoints, in PEM; by default the public CAs.
     #[schemars(length(min = 1))]
@@ -51,22 +54,6 @@ pub struct Webhooks {
     /// this node.
     #[serde(deserialize_with = "distinct")]
     pub allowed_networks: Vec<Network>,
-}
-
-impl Default for Webhooks {
-    fn default() -> Self {
-        let retries = RetryPolicy::default();
-        Self {
-            urls: Vec::new(),
-            api_key: None,
-            include_events: Vec::new(),
-            exclude_events: Vec::new(),
-            attempts: retries.attempts,
-            timeout: retries.timeout,
-            ca: None,
-            allowed_networks: Vec::new(),
-        }
-    }
 }
 
 impl Webhooks {

@@ -5,20 +5,23 @@ use std::num::NonZero;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
+use smart_default::SmartDefault;
 
 use super::loopback;
 use crate::config::syntax::{address_like, ip_address};
 use crate::config::values::host_name;
 
 /// WebRTC media of browsers, programs and agents. Only nodes with the role `rooms` serve it.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct WebRtc {
     /// UDP address and port of all connections; port 0 picks a free one.
     #[serde(deserialize_with = "media_address")]
+    #[default(loopback(7885))]
     pub listen: SocketAddr,
     /// TCP port at the same address, for clients whose network blocks UDP; 0 picks a free one.
     #[schemars(range(min = 0, max = 65_535))]
+    #[default(7881)]
     pub tcp_port: u16,
     /// Address that clients send to, if it differs from `listen`, as behind NAT.
     #[serde(deserialize_with = "ip_address")]
@@ -27,26 +30,13 @@ pub struct WebRtc {
     #[schemars(range(min = 1, max = 32))]
     pub threads: Option<NonZero<usize>>,
     /// Whether this node carries the media of its clients whose room is on another node. Otherwise they send it there.
+    #[default(true)]
     pub relay_clients: bool,
     /// The same as `relay_clients` for agents. While it is off, agents keep talking when the node of their worker
     /// restarts.
     pub relay_agents: bool,
     /// A TURN server for clients behind firewalls that allow only well-known ports; off unless it has an address.
     pub turn: Turn,
-}
-
-impl Default for WebRtc {
-    fn default() -> Self {
-        Self {
-            listen: loopback(7885),
-            tcp_port: 7881,
-            advertised_ip: None,
-            threads: None,
-            relay_clients: true,
-            relay_agents: false,
-            turn: Turn::default(),
-        }
-    }
 }
 
 /// A TURN server for clients behind firewalls that allow only well-known ports. It relays to `webrtc.listen` only.

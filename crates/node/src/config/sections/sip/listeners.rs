@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 
 use crate::config::sections::loopback;
 use crate::config::syntax::{socket_address, socket_addresses};
@@ -79,13 +80,14 @@ pub enum SecureTransport {
 }
 
 /// SIP over TLS. The files are in PEM; they are reloaded when they change, and on SIGHUP.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct SipTls {
     /// Address and port to listen on, or a list of them; port 0 picks a free one. Outbound calls use the IP families of
     /// these addresses.
     #[serde(deserialize_with = "socket_addresses")]
     #[schemars(extend("type" = ["string", "array"]))]
+    #[default(vec![loopback(5061)])]
     pub listen: Vec<SocketAddr>,
     /// Port for Via and Contact, if peers reach these listeners under another one, as with `docker run -p`.
     #[schemars(range(min = 1, max = 65_535))]
@@ -106,20 +108,6 @@ pub struct SipTls {
     /// Further certificates, selected by the server name that a caller requests (SNI); other callers receive `cert`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<SipCertificate>,
-}
-
-impl Default for SipTls {
-    fn default() -> Self {
-        Self {
-            listen: vec![loopback(5061)],
-            advertised_port: None,
-            cert: PathBuf::new(),
-            key: PathBuf::new(),
-            client_ca: None,
-            ca: None,
-            certificates: Vec::new(),
-        }
-    }
 }
 
 /// A certificate for further server names.

@@ -13,6 +13,7 @@ use std::time::Duration;
 use schemars::JsonSchema;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use smart_default::SmartDefault;
 use tandem_control_plane::CallsWithoutTrunk;
 use tandem_gateway::{EdgeConfig, LockoutPolicy};
 use tandem_sip_io::FloatingIp;
@@ -29,16 +30,18 @@ use crate::config::values::{Network, host_name, parse_origin};
 const FROM_LOOPBACK: &str = "from-loopback";
 
 /// SIP signalling.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Sip {
     /// When inbound calls are answered.
+    #[default(Answer::WhenHeard)]
     pub answer: Answer,
     /// Number of signalling threads. By default one for every four cores that the process may use, and 4 at most.
     #[schemars(range(min = 1, max = 8))]
     pub threads: Option<NonZero<usize>>,
     /// DSCP of SIP packets, on all transports. 24 is CS3, and 0 is no mark.
     #[schemars(range(min = 0, max = 63))]
+    #[default(24)]
     pub dscp: u8,
     /// Drops calls that match no trunk or rule, instead of refusing them with the reason.
     pub hide_unmatched: bool,
@@ -49,25 +52,32 @@ pub struct Sip {
         deserialize_with = "calls_without_trunk"
     )]
     #[schemars(with = "serde_json::Value", extend("enum" = [false, true, FROM_LOOPBACK]))]
+    #[default(CallsWithoutTrunk::Refuse)]
     pub calls_without_trunk: CallsWithoutTrunk,
     /// How long calls that cannot move to another gateway may continue after SIGTERM; new ones get 503 meanwhile.
     #[serde(with = "Between::<0, DAY>")]
+    #[default(Duration::from_secs(30))]
     pub drain_deadline: Duration,
     /// `Retry-After` of a 503 response.
     #[serde(with = "Timeout")]
+    #[default(Duration::from_secs(10))]
     pub retry_after: Duration,
     /// How long a call may ring, unless its trunk sets a limit; at most `max_call_duration`.
     #[serde(with = "Between::<SECOND, DAY>")]
+    #[default(Duration::from_secs(3 * 60))]
     pub ringing_timeout: Duration,
     /// How long a call may last, unless its trunk sets a limit.
     #[serde(with = "Between::<SECOND, DAY>")]
+    #[default(Duration::from_hours(24))]
     pub max_call_duration: Duration,
     /// How long an agent may leave two utterances of its caller unanswered before it counts as silent, unless the rule sets
     /// `tandem.wait.silence`.
     #[serde(with = "Between::<SECOND, DAY>")]
+    #[default(Duration::from_secs(20))]
     pub silent_agent_timeout: Duration,
     /// How long to wait for the next digit of a PIN.
     #[serde(with = "Timeout")]
+    #[default(Duration::from_secs(10))]
     pub digit_timeout: Duration,
     /// Address for peers of the same IP family in Via, Contact and, unless `rtp.advertised_ip` is set, session
     /// descriptions. Needed behind a NAT, where it differs from the socket's address.
@@ -102,6 +112,7 @@ pub struct Sip {
     /// Limits on messages, transactions and connections.
     pub limits: SipLimits,
     /// Whether a rejection shows its reason to unknown sources, which are peers that no trunk lists.
+    #[default(Refusals::Uniform)]
     pub refusals: Refusals,
     /// Networks that count like the `allowed_addresses` of a trunk for limits and rejections. They admit no call.
     #[serde(deserialize_with = "distinct")]
@@ -121,45 +132,8 @@ pub struct Sip {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<PeerNetwork>,
     /// Listeners for UDP, TCP and WebSocket; at least one.
+    #[default(vec![Listener::default_for(Transport::Udp), Listener::default_for(Transport::Tcp)])]
     pub listeners: Vec<Listener>,
-}
-
-impl Default for Sip {
-    fn default() -> Self {
-        Self {
-            answer: Answer::WhenHeard,
-            threads: None,
-            dscp: 24,
-            hide_unmatched: false,
-            calls_without_trunk: CallsWithoutTrunk::Refuse,
-            drain_deadline: Duration::from_secs(30),
-            retry_after: Duration::from_secs(10),
-            ringing_timeout: Duration::from_secs(3 * 60),
-            max_call_duration: Duration::from_hours(24),
-            silent_agent_timeout: Duration::from_secs(20),
-            digit_timeout: Duration::from_secs(10),
-            advertised_ip: None,
-            floating_ips: Vec::new(),
-            floating_advertised_ips: Vec::new(),
-            floating_state_dir: None,
-            advertised_host: None,
-            name_servers: Vec::new(),
-            websocket_origins: Vec::new(),
-            limits: SipLimits::default(),
-            refusals: Refusals::Uniform,
-            trusted_networks: Vec::new(),
-            trusted_proxies: Vec::new(),
-            per_source: PerSource::default(),
-            tls: None,
-            outbound: Outbound::default(),
-            registrar: Registrar::default(),
-            networks: Vec::new(),
-            listeners: vec![
-                Listener::default_for(Transport::Udp),
-                Listener::default_for(Transport::Tcp),
-            ],
-        }
-    }
 }
 
 impl Sip {
@@ -220,11 +194,12 @@ pub enum Refusals {
 }
 
 /// Peers that receive another address than `sip.advertised_ip`.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["network"]))]
 pub struct PeerNetwork {
     /// Network of the peers.
+    #[default("127.0.0.1".parse().expect("an address"))]
     pub network: Network,
     /// Address for Via, Contact and session descriptions; by default the socket's own.
     #[serde(deserialize_with = "ip_address")]
@@ -232,15 +207,6 @@ pub struct PeerNetwork {
 }
 
 /// A placeholder, so that the reader can try each key alone: `network` is required.
-impl Default for PeerNetwork {
-    fn default() -> Self {
-        Self {
-            network: "127.0.0.1".parse().expect("an address"),
-            advertised_ip: None,
-        }
-    }
-}
-
 fn calls_without_trunk<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<CallsWithoutTrunk, D::Error> {

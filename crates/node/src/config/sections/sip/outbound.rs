@@ -2,6 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use smart_default::SmartDefault;
 use tandem_http_client::Networks;
 use tandem_model::AllowedAddress;
 use tandem_sip_proto::RefusedNetworks;
@@ -25,20 +26,23 @@ const LOCAL_SERVICES: [&str; 9] = [
 ];
 
 /// Settings of outbound calls.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Outbound {
     /// Maximum redirections to follow per call; 0 follows none.
     #[schemars(range(min = 0, max = 5))]
+    #[default(5)]
     pub redirects: u8,
     /// Maximum numbers that one call dials, by `<Dial>`, by `<Refer>` and by the transfers of its peer.
     #[schemars(range(min = 1, max = 100_000))]
+    #[default(50)]
     pub max_dials: u32,
     /// Hosts that a redirection may lead to besides the trunk's own; `.example.com` covers all its subdomains.
     #[serde(deserialize_with = "distinct")]
     pub redirect_hosts: Vec<Host>,
     /// Response statuses after which the next address of a trunk is tried.
     #[schemars(inner(range(min = 300, max = 699)))]
+    #[default(vec![503])]
     pub failover: Vec<u16>,
     /// Networks that are never called, whether the address comes from a trunk, a request, a redirection or the DNS; for
     /// example the operator's internal networks. Unspecified, multicast and broadcast addresses are never called
@@ -50,19 +54,6 @@ pub struct Outbound {
     /// only public addresses and these networks.
     #[serde(deserialize_with = "distinct")]
     pub allowed_networks: Vec<Network>,
-}
-
-impl Default for Outbound {
-    fn default() -> Self {
-        Self {
-            redirects: 5,
-            max_dials: 50,
-            redirect_hosts: Vec::new(),
-            failover: vec![503],
-            refused_networks: Vec::new(),
-            allowed_networks: Vec::new(),
-        }
-    }
 }
 
 impl Outbound {
