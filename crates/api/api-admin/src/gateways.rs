@@ -169,7 +169,7 @@ impl Subscription {
             biased;
             ending = self.reader.ending() => return Err(ApiError::new(ending.code, ending.text)),
             list = self.changed_list() => list,
-            () = self.reader.heartbeat() => self.gateways.last_reported(self.region.as_ref()),
+            () = self.reader.heartbeat() => self.gateways.list(self.region.as_ref()),
         };
         self.reader.end_wait();
         self.sent = Some(list.clone());

@@ -12,8 +12,8 @@ use tandem_call_log::{
 };
 use tandem_dispatch::Outcome as Considered;
 use tandem_model::{
-    AnsweredBy, ApplicationStep, Blame, CallId, Conversation, CountryCode, HttpMethod, ReasonCode,
-    RoomName, RuleHop, StepError, Utterance,
+    AnsweredBy, ApplicationStep, Conversation, CountryCode, HttpMethod, ReasonCode, RoomName,
+    RuleHop, StepError, Utterance,
 };
 use tandem_wire::admin as wire;
 

@@ -12,7 +12,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use tandem_catalog::{Command, Event, ObjectId};
-use tandem_control_plane::{ControlPlane, ExecuteError, Leader, NotApplied, Receipt, Request};
+use tandem_control_plane::{ControlPlane, ExecuteError, Leader, Receipt, Request};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::instruments;
 

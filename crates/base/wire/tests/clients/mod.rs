@@ -141,17 +141,22 @@ impl Interfaces {
         let is_always_set = ALWAYS_SET.iter().any(|(message, fields)| {
             *message == field.parent_message().name() && fields.contains(&name)
         });
-        match field.kind() {
-            Kind::Message(entry) if field.is_map() => {
-                let value = self.type_of(entry.map_entry_value_field().kind());
-                format!("  {name}: Record<string, {value}>;\n")
-            }
-            kind if field.is_list() => format!("  {name}: Array<{}>;\n", self.type_of(kind)),
-            kind if is_always_set => format!("  {name}: {};\n", self.type_of(kind)),
+        let kind = field.kind();
+        if let Some(entry) = kind.as_message().filter(|_| field.is_map()) {
+            let value = self.type_of(entry.map_entry_value_field().kind());
+            return format!("  {name}: Record<string, {value}>;\n");
+        }
+        let is_message = kind.as_message().is_some();
+        let type_name = self.type_of(kind);
+        if field.is_list() {
+            format!("  {name}: Array<{type_name}>;\n")
+        } else if is_always_set || !field.supports_presence() {
+            format!("  {name}: {type_name};\n")
+        } else if is_message {
             // An unset message is written as `null`, as LiveKit does. Other unset fields are left out.
-            kind @ Kind::Message(_) => format!("  {name}?: {} | null;\n", self.type_of(kind)),
-            kind if field.supports_presence() => format!("  {name}?: {};\n", self.type_of(kind)),
-            kind => format!("  {name}: {};\n", self.type_of(kind)),
+            format!("  {name}?: {type_name} | null;\n")
+        } else {
+            format!("  {name}?: {type_name};\n")
         }
     }
 

@@ -8,7 +8,7 @@ use tandem_model::{CallId, ReasonCode};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::successor_client::SuccessorClient;
 use tokio::time::{sleep, timeout};
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::HandOver;
 use crate::Replication;

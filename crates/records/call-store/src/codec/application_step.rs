@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_model::{ApplicationStep, HttpMethod, ReasonCode};
+use tandem_model::{ApplicationStep, HttpMethod, ReasonCode, StepError};
 use tandem_wire::internal as wire;
 
 use super::{status, text};
