@@ -1,8 +1,5 @@
-use tandem_sip_proto::Transport;
-
 use super::simulation::{AP, EU, Power, Simulation, region_of};
 use super::*;
-use crate::nodes::SipAddress;
 use crate::nodes::heartbeat::tests::heartbeat;
 
 const SECOND: Duration = Duration::from_secs(1);
