@@ -358,7 +358,7 @@ fn country_routes() {
     assert_eq!(printed, table);
 
     let (request, _) = run_ok(
-        &[&set[..], &["--regions", "eu-west"]].concat(),
+        &[&set[..], &["--regions", "eu-west", "--fall-back"]].concat(),
         route.clone(),
     );
     assert_eq!(request.body["policy"], "fall_back");

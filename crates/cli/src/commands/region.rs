@@ -86,7 +86,7 @@ pub struct PlacementArgs {
 /// Commands for country routes.
 #[derive(Debug, Subcommand)]
 pub enum RouteCommand {
-    /// Set the regions that calls to a country leave from, in place of any earlier ones
+    /// Set the regions that calls to a country leave from, or its policy; what you leave out stays
     Set(RouteSetArgs),
     /// List all country routes
     List(View),
@@ -101,11 +101,14 @@ pub struct RouteSetArgs {
     #[arg(value_name = "COUNTRY")]
     pub country: String,
     /// Regions that calls leave from, best first, separated by commas
-    #[arg(long, value_name = "REGIONS", value_delimiter = ',', required = true)]
+    #[arg(long, value_name = "REGIONS", value_delimiter = ',')]
     pub regions: Vec<String>,
     /// Keep every part of a call in these regions, and fail the call if that is not possible
     #[arg(long)]
     pub never_leave: bool,
+    /// End --never-leave, so that calls may use the default route; a new route does so anyway
+    #[arg(long, conflicts_with = "never_leave")]
+    pub fall_back: bool,
     /// Comment, connection and output options.
     #[command(flatten)]
     pub write: WriteArgs,
@@ -137,20 +140,36 @@ pub(crate) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), Cl
 }
 
 fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let policy = if args.never_leave {
-        "never_leave"
-    } else {
-        "fall_back"
-    };
-    let request = SetCountryRouteRequest {
+    let client = args.write.client()?;
+    let mut request = SetCountryRouteRequest {
         country: args.country.clone(),
         regions: args.regions.clone(),
-        policy: policy.to_owned(),
+        policy: if args.never_leave {
+            "never_leave"
+        } else {
+            "fall_back"
+        }
+        .to_owned(),
     };
-    let route = args
-        .write
-        .client()?
-        .call(&methods::SET_COUNTRY_ROUTE, &request)?;
+    let keeps_policy = !args.never_leave && !args.fall_back;
+    if keeps_policy || args.regions.is_empty() {
+        // The method replaces the whole route.
+        let routes = client.call(
+            &methods::LIST_COUNTRY_ROUTES,
+            &ListCountryRoutesRequest::default(),
+        )?;
+        let is_named =
+            |route: &&CountryRoute| route.country.eq_ignore_ascii_case(args.country.trim());
+        if let Some(stored) = routes.items.iter().find(is_named) {
+            if keeps_policy {
+                request.policy.clone_from(&stored.policy);
+            }
+            if args.regions.is_empty() {
+                request.regions.clone_from(&stored.regions);
+            }
+        }
+    }
+    let route = client.call(&methods::SET_COUNTRY_ROUTE, &request)?;
     show(&args.write.common.output, route.json(), out, |_| {
         rows(ROUTES, std::slice::from_ref(&*route))
     })
