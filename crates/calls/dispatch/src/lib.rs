@@ -17,6 +17,7 @@ mod candidate;
 mod circuit_breaker;
 mod considered;
 mod continuation;
+mod country_routes;
 pub mod destinations;
 pub mod directory;
 pub mod emergency;

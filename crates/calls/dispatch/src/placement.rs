@@ -13,7 +13,10 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::IpAddr;
 
 use tandem_catalog::ProjectCatalog;
-use tandem_model::{CountryCode, Destination, ReasonCode, Region, Residency, RoutePolicy};
+use tandem_model::{CountryCode, ReasonCode, Region, Residency, TrunkId};
+
+use crate::country_routes::CountryRoutes;
+pub use crate::country_routes::PlacementReason;
 
 /// The step for comparing loads, in thousandths: loads in the same step count as equal. Heartbeats are up to a second
 /// old, so with finer steps all calls of that second would go to one gateway.
@@ -72,6 +75,8 @@ pub struct DecidingNode {
 /// A call that needs a gateway.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PlacementRequest<'a> {
+    /// The stored trunk of the call. A lent one obeys the country routes of its lender.
+    pub trunk: Option<&'a TrunkId>,
     /// The destination country, from the request or its trunk.
     pub country: Option<CountryCode>,
     /// The region that the request prefers: tried first if the country routes allow it, else ignored.
@@ -93,23 +98,6 @@ pub struct Placement {
     pub region: Option<Region>,
     /// Why this region was tried.
     pub reason: PlacementReason,
-}
-
-/// The reason for trying a region.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PlacementReason {
-    /// The request prefers the region, and the country routes allow it.
-    Preferred,
-    /// The country's own route names the region.
-    Entry,
-    /// The default route names the region, and the country has no route.
-    DefaultEntry,
-    /// The default route names the region, and no gateway in the country's own regions takes the call.
-    FellBack,
-    /// No route applies: every region may serve, the deciding node's region first.
-    Unrestricted,
-    /// The call is inbound, and its carrier may send it to the region.
-    Inbound,
 }
 
 /// The error if no gateway takes a call.
@@ -177,8 +165,19 @@ pub fn place(
     gateways: &[GatewayView],
     here: &DecidingNode,
 ) -> Placed {
-    let plan = plan(catalog, request.country, request.region, here);
-    choose(plan, request, gateways, here)
+    let routes = CountryRoutes::of_call(catalog, request.trunk, request.country);
+    if routes.residency().is_none() {
+        let text =
+            "the country routes of the project and of the lent trunk have no region in common";
+        return Placed {
+            outcome: Err(Unplaced {
+                reason: ReasonCode::OutsideRegions,
+                text: text.to_owned(),
+            }),
+            steps: Vec::new(),
+        };
+    }
+    choose(plan(&routes, request.region, here), request, gateways, here)
 }
 
 /// A gateway that would take an inbound call, for *explain*: a live call goes where its carrier sends it. The region of
@@ -272,7 +271,8 @@ pub fn registrar_of(
     trunk: &str,
     gateways: &[GatewayView],
 ) -> Option<u64> {
-    plan(catalog, country, None, &DecidingNode::ANY)
+    let routes = CountryRoutes::of_call(catalog, None, country);
+    plan(&routes, None, &DecidingNode::ANY)
         .iter()
         .find_map(|(within, _)| {
             let there = gateways.iter().filter(|gateway| within.has(gateway));
@@ -286,14 +286,16 @@ pub fn registrar_of(
         })
 }
 
-/// Whether calls to a country may leave from a gateway, regardless of its state.
+/// Whether calls over a trunk to a country may leave from a gateway, regardless of its state.
 #[must_use]
 pub fn may_serve(
     catalog: &ProjectCatalog,
+    trunk: Option<&TrunkId>,
     country: Option<CountryCode>,
     gateway: &GatewayView,
 ) -> bool {
-    let parts = plan(catalog, country, None, &DecidingNode::ANY);
+    let routes = CountryRoutes::of_call(catalog, trunk, country);
+    let parts = plan(&routes, None, &DecidingNode::ANY);
     judge(gateway, country) != Outcome::OtherCountries
         && parts.iter().any(|(within, _)| within.has(gateway))
 }
@@ -353,47 +355,31 @@ impl RegionFilter {
     }
 }
 
-/// The regions to try for a country, in order and without duplicates.
+/// The regions to try for a call, in order and without duplicates.
 fn plan(
-    catalog: &ProjectCatalog,
-    country: Option<CountryCode>,
+    routes: &CountryRoutes<'_>,
     preferred: Option<&Region>,
     here: &DecidingNode,
 ) -> Vec<(RegionFilter, PlacementReason)> {
-    let own = country.and_then(|country| catalog.country_route(Destination::Country(country)));
-    let default = catalog.country_route(Destination::Default);
-    let (first, reason) = match (own, default) {
-        (Some(own), _) => (own, PlacementReason::Entry),
-        (None, Some(default)) => (default, PlacementReason::DefaultEntry),
-        (None, None) => {
-            let near = here
-                .region
-                .iter()
-                .filter(|near| Some(*near) != preferred)
-                .map(|region| (region, PlacementReason::Unrestricted));
-            let named = preferred.map(|region| (region, PlacementReason::Preferred));
-            let named: Vec<(&Region, PlacementReason)> = named.into_iter().chain(near).collect();
-            let excluded = named.iter().map(|(region, _)| (*region).clone()).collect();
-            let named = named
-                .into_iter()
-                .map(|(region, reason)| (RegionFilter::Region(region.clone()), reason));
-            return named
-                .chain([(
-                    RegionFilter::Elsewhere(excluded),
-                    PlacementReason::Unrestricted,
-                )])
-                .collect();
-        }
+    let Some(mut all) = routes.regions() else {
+        let near = here
+            .region
+            .iter()
+            .filter(|near| Some(*near) != preferred)
+            .map(|region| (region, PlacementReason::Unrestricted));
+        let named = preferred.map(|region| (region, PlacementReason::Preferred));
+        let named: Vec<(&Region, PlacementReason)> = named.into_iter().chain(near).collect();
+        let excluded = named.iter().map(|(region, _)| (*region).clone()).collect();
+        let named = named
+            .into_iter()
+            .map(|(region, reason)| (RegionFilter::Region(region.clone()), reason));
+        return named
+            .chain([(
+                RegionFilter::Elsewhere(excluded),
+                PlacementReason::Unrestricted,
+            )])
+            .collect();
     };
-    let fallback = default
-        .filter(|_| reason == PlacementReason::Entry && first.spec.policy == RoutePolicy::FallBack);
-    let fallback = fallback
-        .into_iter()
-        .flat_map(|default| &default.spec.regions)
-        .filter(|region| !first.spec.regions.contains(region));
-    let first = first.spec.regions.iter().map(|region| (region, reason));
-    let all = first.chain(fallback.map(|region| (region, PlacementReason::FellBack)));
-    let mut all: Vec<(&Region, PlacementReason)> = all.collect();
     if let Some(at) = all
         .iter()
         .position(|(region, _)| Some(*region) == preferred)

@@ -1,15 +1,20 @@
 //! Finds the *residency* of a call: the regions that its signalling, audio, room and records never leave.
 
 use tandem_catalog::ProjectCatalog;
-use tandem_model::{Account, CountryCode, Destination, DispatchRule, InboundTrunk, Residency};
+use tandem_model::{Account, CountryCode, DispatchRule, InboundTrunk, Residency, TrunkId};
 
+use crate::country_routes::CountryRoutes;
 use crate::{BuiltInRule, Decision, Verdict, route_sets};
 
-/// The regions of an outbound call: those of its country's route, if that has the policy `never_leave`.
+/// The regions of an outbound call: those of its country's route, if that has the policy `never_leave`. Over a lent trunk,
+/// the operator's route binds it too. `None` if the two have no region in common.
 #[must_use]
-pub fn of_outbound(catalog: &ProjectCatalog, country: Option<CountryCode>) -> Residency {
-    let route = country.and_then(|country| catalog.country_route(Destination::Country(country)));
-    route.map_or(Residency::ANYWHERE, |route| route.spec.residency())
+pub fn of_outbound(
+    catalog: &ProjectCatalog,
+    trunk: Option<&TrunkId>,
+    country: Option<CountryCode>,
+) -> Option<Residency> {
+    CountryRoutes::of_call(catalog, trunk, country).residency()
 }
 
 /// The regions of an inbound call: those that both its trunk and its rule allow. `None` if they have none in common, so
@@ -38,18 +43,19 @@ pub fn of_decision(
             Some(BuiltInRule::DialOut | BuiltInRule::Emergency)
         )
     {
-        return Some(of_dial_out(account, catalog));
+        return of_dial_out(account, catalog);
     }
     of_inbound(decision.trunk.as_deref(), rule)
 }
 
 /// The regions of a phone's call to an outside number. They are those of the outbound call that continues it, because
 /// both calls carry the same numbers and audio.
-fn of_dial_out(account: &Account, catalog: &ProjectCatalog) -> Residency {
+fn of_dial_out(account: &Account, catalog: &ProjectCatalog) -> Option<Residency> {
     let id = account.spec.options().outbound_trunk.as_ref();
     let trunk = id.and_then(|id| route_sets::first_trunk(catalog, id));
     of_outbound(
         catalog,
+        trunk.map(|trunk| &trunk.id),
         trunk.and_then(|trunk| trunk.spec.destination_country),
     )
 }

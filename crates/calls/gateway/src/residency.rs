@@ -57,8 +57,8 @@ impl<'a> Location<'a> {
     /// that continues another one only brings that call's regions.
     pub(crate) fn admit_outbound(&self, request: &OutboundRequest) -> Result<Residency, Breach> {
         let catalog = self.services.plane.catalog_of(request.call.project());
-        let of_route = residency::of_outbound(&catalog, request.country());
-        let required = of_route.intersection(&catalog.residency());
+        let of_route = request.residency_of_route(&catalog);
+        let required = of_route.and_then(|of_route| of_route.intersection(&catalog.residency()));
         self.admit(required.and_then(|required| request.residency.intersection(&required)))
     }
 

@@ -186,6 +186,6 @@ impl Services {
         let own = self.plane.node_id();
         let here = gateways.iter().find(|gateway| gateway.node == own);
         let country = trunk.spec.destination_country;
-        here.is_none_or(|here| may_serve(catalog, country, here))
+        here.is_none_or(|here| may_serve(catalog, Some(&trunk.id), country, here))
     }
 }

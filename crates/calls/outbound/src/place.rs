@@ -138,12 +138,9 @@ impl Outbound {
 
     /// Decides the placement of a call without placing it.
     #[must_use]
-    pub fn explain_placement(
-        &self,
-        wanted: &PlacementRequest<'_>,
-        trunk: Option<&TrunkId>,
-    ) -> Placed {
-        let line = trunk.and_then(|trunk| self.chooser.lines.gateway_of(trunk).holder());
+    pub fn explain_placement(&self, wanted: &PlacementRequest<'_>) -> Placed {
+        let holder = |trunk| self.chooser.lines.gateway_of(trunk).holder();
+        let line = wanted.trunk.and_then(holder);
         self.decide_placement(wanted, &BTreeMap::new(), line)
     }
 
@@ -410,6 +407,7 @@ impl Outbound {
 
 fn placement_request(request: &OutboundRequest) -> PlacementRequest<'_> {
     PlacementRequest {
+        trunk: request.dial.trunk_id.as_ref(),
         country: request.country(),
         region: request.region.as_ref(),
         residency: &request.residency,

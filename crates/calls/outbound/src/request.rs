@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_catalog::ProjectCatalog;
-use tandem_dispatch::account_attributes;
+use tandem_dispatch::{account_attributes, residency};
 use tandem_model::{
     Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
     DispatchRuleId, InheritedFields, MediaConfig, OutboundTrunk, OutboundTrunkSpec, ParticipantSid,
@@ -360,6 +360,12 @@ impl OutboundRequest {
             .trunk
             .source_ip()
             .filter(|_| self.dial.phones.is_none())
+    }
+
+    /// The regions to which the country routes bind the call; `None` if they leave none.
+    #[must_use]
+    pub fn residency_of_route(&self, catalog: &ProjectCatalog) -> Option<Residency> {
+        residency::of_outbound(catalog, self.dial.trunk_id.as_ref(), self.country())
     }
 
     /// The destination country, if the request or the trunk names it.

@@ -215,7 +215,7 @@ impl TrunkChooser {
     ) -> Option<Prospect> {
         let own = request.dial.route.as_ref()?.overrides.destination_country;
         let country = own.or(trunk.spec.destination_country);
-        let of_country = residency::of_outbound(catalog, country);
+        let of_country = residency::of_outbound(catalog, Some(&trunk.id), country)?;
         let regions = request.residency.intersection(&of_country)?;
         // The room and the copies of a call that has begun may be anywhere within its regions already.
         if stage == ChoiceStage::Failover && regions != request.residency {
@@ -223,7 +223,8 @@ impl TrunkChooser {
         }
         let source_ip = trunk.spec.source_ip();
         let serves = |gateway: &GatewayView| {
-            may_serve(catalog, country, gateway) && gateway.can_send_from(source_ip)
+            may_serve(catalog, Some(&trunk.id), country, gateway)
+                && gateway.can_send_from(source_ip)
         };
         let is_reachable = if stage == ChoiceStage::Placement {
             let is_ready = |one: &&GatewayView| matches!(one.state, GatewayState::Ready(_));

@@ -65,6 +65,8 @@ pub struct ProjectCatalog {
     lent: Arc<LentCarriers>,
     /// Replaces `lent` in [`Self::redacted`], which every request of the project needs.
     lent_redacted: Arc<LentCarriers>,
+    /// The operator's country routes, which bind the calls over lent trunks.
+    lender_routes: OrdMap<Destination, Arc<CountryRoute>>,
     /// The numbers that are reserved for the project.
     reserved: NumberOwners,
     /// The rule work of all objects. It is not counted for the default project, which has no limit.

@@ -86,7 +86,7 @@ impl ExplainedCall {
             residency: if is_inbound {
                 residency::of_inbound(inbound_trunk.or_else(|| only_trunk(rule?, catalog)), rule)
             } else {
-                Some(residency::of_outbound(catalog, country))
+                residency::of_outbound(catalog, outbound_trunk.map(|trunk| &trunk.id), country)
             },
             agent: agent(&request.agent_name, rule),
         })
@@ -103,7 +103,7 @@ impl ExplainedCall {
 
     /// Chooses the call's gateway.
     pub(super) fn place(&self, nodes: &Nodes, outbound: &Outbound) -> Placed {
-        let Some(residency) = &self.residency else {
+        if self.is_inbound && self.residency.is_none() {
             let refusal = Unplaced {
                 reason: ReasonCode::OutsideRegions,
                 text: "the regions of the trunk and of the rule have none in common".to_owned(),
@@ -112,18 +112,19 @@ impl ExplainedCall {
                 outcome: Err(refusal),
                 steps: Vec::new(),
             };
-        };
+        }
         let wanted = PlacementRequest {
+            trunk: self.outbound_trunk.as_ref(),
             country: self.country,
             region: self.region.as_ref(),
-            residency,
+            residency: &self.residency.clone().unwrap_or_default(),
             source_ip: self.source_ip,
             call: self.id.as_str(),
         };
         if self.is_inbound {
             place_inbound(&wanted, &nodes.gateways(), &nodes.here())
         } else {
-            outbound.explain_placement(&wanted, self.outbound_trunk.as_ref())
+            outbound.explain_placement(&wanted)
         }
     }
 }

@@ -218,6 +218,9 @@ impl CallService {
             play_dialtone: request.play_dialtone || request.play_ringtone,
         };
         let dialtone = wanted.choose(&called, trunk.home_country());
+        // Placement refuses a call whose routes have no region in common.
+        let country = trunk.destination_country;
+        let residency = residency::of_outbound(&self.plane.catalog(), trunk_id.as_ref(), country);
         Ok(OutboundRequest {
             correlation_id: None,
             other_parties: PartyNumbers::default(),
@@ -225,7 +228,7 @@ impl CallService {
             rule: None,
             owner: self.call_owner(&context.caller, request.headers.keys())?,
             region: preferred_region(&request),
-            residency: residency::of_outbound(&self.plane.catalog(), trunk.destination_country),
+            residency: residency.unwrap_or_default(),
             limits: limits(context, &request)?,
             dial: Dial {
                 trunk_id,

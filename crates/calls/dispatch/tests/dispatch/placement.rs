@@ -68,6 +68,7 @@ fn here() -> DecidingNode {
 
 fn to(text: &str) -> PlacementRequest<'_> {
     PlacementRequest {
+        trunk: None,
         country: (!text.is_empty()).then(|| country(text)),
         region: None,
         residency: &ANYWHERE,
@@ -305,11 +306,8 @@ fn calls_spread_over_equal_gateways() {
     for number in 0..3_000 {
         let call = format!("SCL_{number}");
         let wanted = PlacementRequest {
-            country: None,
-            region: None,
-            residency: &ANYWHERE,
             call: &call,
-            source_ip: None,
+            ..to("")
         };
         let placed = place(&ProjectCatalog::default(), &wanted, &gateways, &here());
         counts[chosen(&placed).0 as usize - 1] += 1;
@@ -450,12 +448,12 @@ fn trunk_has_one_registrar() {
     assert_eq!(chosen(&gateways, "ST_1"), None);
     let serves = gateways
         .iter()
-        .map(|gateway| may_serve(&catalog, german, gateway));
+        .map(|gateway| may_serve(&catalog, None, german, gateway));
     assert_eq!(serves.collect::<Vec<_>>(), [true, true, true, false]);
     gateways[3].countries = vec![country("FR")];
     let anywhere = table(&[]);
     let serves = gateways
         .iter()
-        .map(|gateway| may_serve(&anywhere, german, gateway));
+        .map(|gateway| may_serve(&anywhere, None, german, gateway));
     assert_eq!(serves.collect::<Vec<_>>(), [true, true, true, false]);
 }

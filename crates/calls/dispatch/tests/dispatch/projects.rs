@@ -7,10 +7,14 @@ use proptest::sample::{select, subsequence};
 use tandem_catalog::{
     Actor, Command, Event, Facts, ProjectCommand, ProjectEvent, ProjectUpdate, Refusal, decide,
 };
-use tandem_dispatch::{Attempt, ClusterRouting, Invite, PinInput, Recipient, RequestUris};
+use tandem_dispatch::placement::{GatewayState, GatewayView, may_serve};
+use tandem_dispatch::{
+    Attempt, ClusterRouting, Invite, PinInput, Recipient, RequestUris, residency,
+};
 use tandem_model::{
-    AllowedAddress, ApiKeyForm, Auth, CountryCode, EventId, InboundTrunkSpec, OutboundTrunkSpec,
-    PhoneNumber, ProjectId, Registration, Sealed, Timestamp, TrunkId, TrunkOptions,
+    AllowedAddress, ApiKeyForm, Auth, CountryCode, CountryRouteSpec, Destination, EventId,
+    InboundTrunkSpec, OutboundTrunkSpec, PhoneNumber, ProjectId, Region, Registration, RoutePolicy,
+    Sealed, Timestamp, TrunkId, TrunkOptions,
 };
 
 const ANN: &str = "+14155550101";
@@ -482,4 +486,92 @@ fn calls_of(cluster: &Cluster, project: ProjectId) -> Vec<String> {
         .flat_map(|call| [call, Call { to: BOB, ..call }])
         .filter_map(describe)
         .collect()
+}
+
+#[test]
+fn own_country_route_only_narrows_that_of_a_lent_trunk() {
+    use RoutePolicy::{FallBack, NeverLeave};
+
+    let country = |text| CountryCode::try_new(text).ok();
+    let region = |text: &str| Region::try_new(text).expect("a region");
+    let route = |destination: &str, regions: &str, policy| {
+        let regions = regions.split(',').map(region).collect();
+        let destination = Destination::try_new(destination).expect("a destination");
+        Command::SetCountryRoute(destination, Box::new(CountryRouteSpec { regions, policy }))
+    };
+    let mut cluster = Cluster(ClusterRouting::new(Arc::default()));
+    let spec = OutboundTrunkSpec {
+        address: CARRIER.into(),
+        numbers: vec![PhoneNumber::new(BOB)],
+        destination_country: country("JP"),
+        ..OutboundTrunkSpec::default()
+    };
+    let created = cluster.run(OPERATOR, &Command::CreateOutboundTrunk(Box::new(spec)));
+    let Ok([Event::OutboundTrunkCreated(lent)]) = created.as_deref() else {
+        panic!("{created:?}");
+    };
+    let ann = cluster.create_project(ANN, std::slice::from_ref(&lent.id));
+
+    // Each row changes one route, and has the country of a request, its gateways and its residency.
+    for (project, command, requested, gateways, bound) in [
+        (
+            OPERATOR,
+            route("JP", "ap,us", NeverLeave),
+            "JP",
+            "ap,us",
+            Some("ap, us"),
+        ),
+        (
+            ann,
+            route("DE", "eu", FallBack),
+            "DE",
+            "ap,us",
+            Some("ap, us"),
+        ),
+        (
+            ann,
+            route("JP", "eu,us", FallBack),
+            "JP",
+            "us",
+            Some("ap, us"),
+        ),
+        (
+            ann,
+            route("JP", "eu,us", NeverLeave),
+            "JP",
+            "us",
+            Some("us"),
+        ),
+        (OPERATOR, route("JP", "ap", NeverLeave), "JP", "ap", None),
+        (
+            OPERATOR,
+            route("JP", "eu", FallBack),
+            "JP",
+            "eu",
+            Some("eu, us"),
+        ),
+    ] {
+        cluster.run(project, &command).expect("accepted");
+        let catalog = cluster.0.catalog().view_or_closed(ann);
+        let serves = |name: &&str| {
+            let gateway = GatewayView {
+                node: 1,
+                region: Some(region(name)),
+                countries: Vec::new(),
+                source_ips: Vec::new(),
+                state: GatewayState::Starting,
+            };
+            may_serve(&catalog, Some(&lent.id), country(requested), &gateway)
+        };
+        let found = Vec::from_iter(["ap", "eu", "us"].into_iter().filter(serves));
+        let residency = residency::of_outbound(&catalog, Some(&lent.id), country(requested));
+        let residency = residency.map(|residency| residency.to_string());
+        assert_eq!(
+            (&*found.join(","), residency.as_deref()),
+            (gateways, bound),
+            "{command:?}"
+        );
+        let of_own_trunk = residency::of_outbound(&catalog, None, country("DE"));
+        assert!(of_own_trunk.is_some_and(|residency| !residency.is_restricted()));
+    }
 }

@@ -14,7 +14,6 @@ pub(crate) mod policy;
 
 use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
-use tandem_dispatch::residency;
 use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, Project, ProjectState, ReasonCode};
 use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_sip_proto::locate::Destination;
@@ -313,9 +312,8 @@ pub(crate) fn record_unplaced(
     let mut entry = record::unplaced(request);
     record::steps::add_attempts(&mut entry, attempts);
     // Until it begins, a call that continues another one only has the regions of that call.
-    let of_route =
-        residency::of_outbound(&plane.catalog_of(request.call.project()), request.country());
-    match request.residency.intersection(&of_route) {
+    let of_route = request.residency_of_route(&plane.catalog_of(request.call.project()));
+    match of_route.and_then(|of_route| request.residency.intersection(&of_route)) {
         Some(residency) => entry.details.residency = residency,
         None => record::anonymize(&mut entry),
     }

@@ -325,7 +325,7 @@ fn probes(
     let here = gateways.iter().find(|gateway| gateway.node == own);
     has_interval
         && here.is_some_and(|here| {
-            may_serve(catalog, spec.destination_country, here)
+            may_serve(catalog, None, spec.destination_country, here)
                 && here.can_send_from(spec.source_ip())
         })
 }

@@ -62,10 +62,14 @@ impl ClusterCatalog {
     #[must_use]
     pub fn with_default_project(&self, catalog: Arc<ProjectCatalog>) -> Self {
         let changed = Vec::from_iter(self.default_project.changed_carriers(&catalog).cloned());
+        let has_same_routes = catalog.country_routes == self.default_project.country_routes;
         let mut next = Self {
             default_project: catalog,
             ..self.clone()
         };
+        if !has_same_routes {
+            next.lend_routes();
+        }
         for id in &changed {
             next.update_borrowers(id);
         }
@@ -324,11 +328,12 @@ impl ClusterCatalog {
             return self.projects.fold_in(project, event);
         }
         self.default_mut().fold(event);
-        if let Some(
-            ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) | ObjectId::RouteSet(id),
-        ) = event.object_id()
-        {
-            self.update_borrowers(&id);
+        match event.object_id() {
+            Some(
+                ObjectId::InboundTrunk(id) | ObjectId::OutboundTrunk(id) | ObjectId::RouteSet(id),
+            ) => self.update_borrowers(&id),
+            Some(ObjectId::CountryRoute(_)) => self.lend_routes(),
+            _ => {}
         }
     }
 
@@ -361,11 +366,23 @@ impl ClusterCatalog {
         }
     }
 
+    /// Passes the operator's country routes on to the projects that have borrowed an outbound trunk.
+    fn lend_routes(&mut self) {
+        let borrowers = self.projects.catalogs();
+        let borrowers = borrowers.filter(|catalog| catalog.lent_trunk_ids().next().is_some());
+        for id in Vec::from_iter(borrowers.map(ProjectCatalog::project_id)) {
+            if let Some(catalog) = self.projects.catalog_mut(id) {
+                catalog.lender_routes = self.default_project.country_routes.clone();
+            }
+        }
+    }
+
     fn lend_carriers(&mut self, project: &Project) {
         let lent = LentCarriers::new(&project.spec, |id| self.default_project.carrier(id));
         if let Some(catalog) = self.projects.catalog_mut(project.id) {
             catalog.lent_redacted = Arc::new(lent.redacted());
             catalog.lent = Arc::new(lent);
+            catalog.lender_routes = self.default_project.country_routes.clone();
         }
     }
 }

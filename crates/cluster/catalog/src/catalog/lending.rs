@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use tandem_model::{InboundTrunk, OutboundTrunk, PhoneNumber, RouteSet, TrunkId};
+use tandem_model::{
+    CountryRoute, Destination, InboundTrunk, OutboundTrunk, PhoneNumber, RouteSet, TrunkId,
+};
 
 use super::changed_keys;
 use crate::{Object, ObjectId, ProjectCatalog};
@@ -39,6 +41,12 @@ impl ProjectCatalog {
             .outbound_trunks()
             .values()
             .filter(|trunk| !self.is_lent_indirectly(&trunk.id))
+    }
+
+    /// Like [`Self::country_route`], among the routes of the operator. Only for calls over lent trunks.
+    #[must_use]
+    pub fn lender_route(&self, destination: Destination) -> Option<&Arc<CountryRoute>> {
+        self.lender_routes.get(&destination)
     }
 
     /// The ids of all lent outbound trunks, including those inside lent route sets.

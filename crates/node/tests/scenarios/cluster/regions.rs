@@ -52,6 +52,49 @@ fn explain_placement_by_country() {
     );
 }
 
+#[test]
+fn change_of_a_route_keeps_its_other_part() {
+    let cluster = Cluster::start();
+    for (options, expected) in [
+        ("DE --regions eu", ["eu", "fall_back"]),
+        ("DE --never-leave", ["eu", "never_leave"]),
+        ("de --regions us", ["us", "never_leave"]),
+        ("DE --fall-back", ["us", "fall_back"]),
+    ] {
+        let line = format!("region route set {options}");
+        let printed = cluster.tandem(0, &Vec::from_iter(line.split(' ')));
+        let cells = Vec::from_iter(printed.split_whitespace().skip(5).take(2));
+        assert_eq!(cells, expected, "{line}");
+    }
+}
+
+#[test]
+fn call_over_a_lent_trunk_leaves_from_the_region_of_its_lender() {
+    let cluster = Cluster::start();
+    let carrier = scripted_carrier(false);
+    let run = |line: &str| cluster.tandem(0, &Vec::from_iter(line.split(' ')));
+    let address = carrier.address;
+    run(&format!(
+        "trunk out create --name tokyo --address {address} --numbers +81355550100 --destination-country JP"
+    ));
+    run("project create ann --numbers +81355550123 --carriers tokyo");
+    run("region route set JP --regions region-2 --never-leave");
+    let revision = cluster.revision(0).expect("a revision");
+    for node in 1..3 {
+        until("every node has the route", || {
+            cluster.revision(node).filter(|at| *at >= revision)
+        });
+    }
+    until("the gateway is known", || placement(&cluster, 0, "JP")?.0);
+
+    let explained = run("region explain --trunk tokyo --project ann -o json");
+    let explained: Value = serde_json::from_str(&explained).expect("JSON");
+    assert_eq!(explained["residency"], json!(["region-2"]));
+    run("call create --trunk tokyo --to +81355550199 --room sales --project ann");
+    let sender = until("the INVITE arrives", || senders(&carrier, "INVITE").pop());
+    assert_eq!(sender, cluster.ip(2));
+}
+
 /// Counts the outbound calls that a node has placed.
 fn placed_by(cluster: &Cluster, node: usize) -> usize {
     let path = "/twirp/tandem.admin.v1.Admin/ListCalls";
