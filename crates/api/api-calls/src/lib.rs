@@ -25,7 +25,7 @@ mod projects;
 pub mod records;
 
 pub use call_view::CallView;
-pub use calls::{CallService, with_details};
+pub use calls::{CallService, DryRun, GATEWAY_HOST, attempts_to_wire, with_details};
 pub use egress::EgressService;
 pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};

@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv6Addr};
 
 use ipnet::IpNet;
 
-use crate::{AllowedAddress, DispatchRuleSpec, Fallback, InboundTrunk, InboundTrunkSpec};
+use crate::{AllowedAddress, DispatchRuleSpec, Fallback, InboundTrunk, InboundTrunkSpec, TrunkId};
 
 /// The prefix of the widest narrow network in IPv4, such as 10.0.0.0/8.
 const MIN_PREFIX_V4: u8 = 8;
@@ -21,9 +21,16 @@ impl DispatchRuleSpec {
     /// Whether the rule forwards its calls to the number that the caller has dialled.
     #[must_use]
     pub fn forwards_to_dialled(&self) -> bool {
-        self.attributes
-            .routing_policy()
-            .is_some_and(|policy| matches!(policy.forward, Some(Fallback::Dialled(_))))
+        self.dial_out_trunk().is_some()
+    }
+
+    /// The trunk or route set over which the rule calls the number that the caller has dialled.
+    #[must_use]
+    pub fn dial_out_trunk(&self) -> Option<&TrunkId> {
+        match &self.attributes.routing_policy()?.forward {
+            Some(Fallback::Dialled(trunk)) => Some(trunk),
+            Some(_) | None => None,
+        }
     }
 
     /// Whether the rule would be an open relay for a call from `source` that `trunk` has admitted. A write checks the

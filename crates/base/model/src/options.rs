@@ -84,6 +84,8 @@ pub struct TrunkOptions {
     /// The address from which all requests leave, as the carrier sees it; `None` lets each gateway use its own. Outbound
     /// trunks only.
     pub source_ip: Option<IpAddr>,
+    /// The trunk is taken out for maintenance, and gets no new calls. Outbound trunks only.
+    pub is_paused: bool,
     /// The conventions of the carrier; `None` if none is set. Outbound trunks only.
     pub profile: Option<Box<TrunkProfile>>,
     /// The outbound trunk for calls that peers request by REFER; `None` rejects such requests.

@@ -381,6 +381,8 @@ reasons! {
     NoMenuChoice = "no-menu-choice", Caller, "The caller has pressed no key of the menu, which has asked three times.", "Set tandem.menu.otherwise to keep such callers, and check that the peer sends telephone-event.";
     /// The caller was still answering one question when the next one began.
     AnswerCutOff = "answer-cut-off", Caller, "The caller was still answering one question when the next one began. The rest of that answer was dropped, and the next question was asked again.", "Where callers dictate a number or an address, set speechTimeout=\"2\" on the Gather in place of auto.";
+    /// The trunk is taken out for maintenance.
+    TrunkPaused = "trunk-paused", Caller, "The outbound trunk is paused.", "Call over another trunk, or end the pause with `tandem trunk out update --paused=false`.";
 }
 
 impl ReasonCode {

@@ -172,6 +172,14 @@ impl OutboundTrunkSpec {
         }
     }
 
+    /// Whether the trunk is taken out for maintenance.
+    #[must_use]
+    pub fn is_paused(&self) -> bool {
+        self.options
+            .as_ref()
+            .is_some_and(|options| options.is_paused)
+    }
+
     /// Whether the trunk registers at its provider. Such a trunk is called a *line*.
     #[must_use]
     pub fn is_line(&self) -> bool {

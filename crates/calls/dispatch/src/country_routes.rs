@@ -21,6 +21,8 @@ pub enum PlacementReason {
     DefaultEntry,
     /// The default route names the region, and no gateway in the country's own regions takes the call.
     FellBack,
+    /// No gateway in the country's own regions takes the call, and there is no default route.
+    Nearest,
     /// No route applies: every region may serve, the deciding node's region first.
     Unrestricted,
     /// The call is inbound, and its carrier may send it to the region.
@@ -72,11 +74,22 @@ impl<'a> CountryRoutes<'a> {
         let mut narrowed = self.own.regions().unwrap_or_default();
         narrowed.retain(|(region, _)| allowed.iter().any(|(other, _)| other == region));
         // A route with `never_leave` still holds then, by the call's residency.
-        Some(if narrowed.is_empty() {
-            allowed
-        } else {
-            narrowed
-        })
+        if narrowed.is_empty() || self.own.falls_back_anywhere() {
+            let others = allowed
+                .into_iter()
+                .filter(|(region, _)| narrowed.iter().all(|(other, _)| other != region));
+            narrowed.extend(Vec::from_iter(others));
+        }
+        Some(narrowed)
+    }
+
+    /// Whether the call may leave from any other region if those of [`Self::regions`] have no gateway for it.
+    pub(crate) fn falls_back_anywhere(&self) -> bool {
+        let tables = [&self.own, &self.lender];
+        tables.iter().any(|entries| entries.falls_back_anywhere())
+            && tables
+                .iter()
+                .all(|entries| entries.falls_back_anywhere() || entries.is_empty())
     }
 }
 
@@ -90,6 +103,15 @@ impl<'a> Entries<'a> {
             of_country: country.map(Destination::Country).and_then(route),
             default: route(Destination::Default),
         }
+    }
+
+    fn is_empty(&self) -> bool {
+        self.of_country.is_none() && self.default.is_none()
+    }
+
+    fn falls_back_anywhere(&self) -> bool {
+        let may_fall_back = |route: &CountryRoute| route.spec.policy == RoutePolicy::FallBack;
+        self.default.is_none() && self.of_country.is_some_and(may_fall_back)
     }
 
     fn residency(&self) -> Residency {

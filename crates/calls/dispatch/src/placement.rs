@@ -3,7 +3,7 @@
 //! The catalog's country routes give the allowed regions and their order; heartbeats give the state of each gateway.
 //! The live path, the dry run and *explain* share one function, [`place`].
 //!
-//! `plan` lists the regions to try, and `choose` takes the least loaded gateway of the first region that has a free
+//! `regions_to_try` lists the regions to try, and `choose` takes the least loaded gateway of the first region that has a free
 //! one. A *country route*, also called an *entry*, lists the regions from which calls to one country may leave. The
 //! default route is for countries without their own.
 
@@ -11,6 +11,7 @@ use std::cmp::Reverse;
 use std::fmt;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::net::IpAddr;
+use std::time::Duration;
 
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{CountryCode, ReasonCode, Region, Residency, TrunkId};
@@ -154,7 +155,8 @@ pub struct Placed {
 }
 
 /// Chooses the least loaded gateway of the first region where a gateway takes the call. Among equally loaded gateways
-/// the deciding node comes first, then the order given by a hash of the call's id.
+/// the deciding node comes first, then the order given by a hash of the call's id. `round_trip` is the distance of a
+/// gateway from the deciding node.
 ///
 /// # Errors
 /// [`Unplaced`] in the outcome if no allowed region has a gateway for the call.
@@ -164,6 +166,7 @@ pub fn place(
     request: &PlacementRequest<'_>,
     gateways: &[GatewayView],
     here: &DecidingNode,
+    round_trip: impl Fn(u64) -> Duration,
 ) -> Placed {
     let routes = CountryRoutes::of_call(catalog, request.trunk, request.country);
     if routes.residency().is_none() {
@@ -177,7 +180,28 @@ pub fn place(
             steps: Vec::new(),
         };
     }
-    choose(plan(&routes, request.region, here), request, gateways, here)
+    let mut regions = regions_to_try(&routes, request.region, here);
+    if routes.falls_back_anywhere() {
+        let (named, mut others): (Vec<_>, Vec<_>) = gateways
+            .iter()
+            .partition(|gateway| regions.iter().any(|(within, _)| within.has(gateway)));
+        // The call's own residency does not count, or it would lead calls out of a healthy region.
+        let is_healthy = |one: &&GatewayView| judge(one, request.country) == Outcome::NotNeeded;
+        if !named.iter().any(is_healthy) {
+            others.sort_by_cached_key(|one| {
+                (one.region != here.region, round_trip(one.node), one.node)
+            });
+            for gateway in others {
+                if let Some(region) = &gateway.region
+                    && !regions.iter().any(|(within, _)| within.has(gateway))
+                {
+                    let within = RegionFilter::Region(region.clone());
+                    regions.push((within, PlacementReason::Nearest));
+                }
+            }
+        }
+    }
+    choose(regions, request, gateways, here)
 }
 
 /// A gateway that would take an inbound call, for *explain*: a live call goes where its carrier sends it. The region of
@@ -272,21 +296,24 @@ pub fn registrar_of(
     gateways: &[GatewayView],
 ) -> Option<u64> {
     let routes = CountryRoutes::of_call(catalog, None, country);
-    plan(&routes, None, &DecidingNode::ANY)
-        .iter()
-        .find_map(|(within, _)| {
-            let there = gateways.iter().filter(|gateway| within.has(gateway));
-            // A full gateway still answers inbound requests.
-            let runs = |one: &&GatewayView| {
-                matches!(judge(one, country), Outcome::NotNeeded | Outcome::Full)
-            };
-            let best = there.filter(runs);
-            let best = best.max_by_key(|one| (weight(trunk, one.node), one.node));
-            best.map(|one| one.node)
-        })
+    let mut regions = regions_to_try(&routes, None, &DecidingNode::ANY);
+    if routes.falls_back_anywhere() {
+        // Distances differ from node to node, so the nearest region cannot decide here.
+        let anywhere = RegionFilter::Elsewhere(Vec::new());
+        regions.push((anywhere, PlacementReason::Nearest));
+    }
+    regions.iter().find_map(|(within, _)| {
+        let there = gateways.iter().filter(|gateway| within.has(gateway));
+        // A full gateway still answers inbound requests.
+        let runs =
+            |one: &&GatewayView| matches!(judge(one, country), Outcome::NotNeeded | Outcome::Full);
+        let best = there.filter(runs);
+        let best = best.max_by_key(|one| (weight(trunk, one.node), one.node));
+        best.map(|one| one.node)
+    })
 }
 
-/// Whether calls over a trunk to a country may leave from a gateway, regardless of its state.
+/// Whether the country routes name a gateway's region for calls over a trunk, regardless of its state.
 #[must_use]
 pub fn may_serve(
     catalog: &ProjectCatalog,
@@ -295,7 +322,7 @@ pub fn may_serve(
     gateway: &GatewayView,
 ) -> bool {
     let routes = CountryRoutes::of_call(catalog, trunk, country);
-    let parts = plan(&routes, None, &DecidingNode::ANY);
+    let parts = regions_to_try(&routes, None, &DecidingNode::ANY);
     judge(gateway, country) != Outcome::OtherCountries
         && parts.iter().any(|(within, _)| within.has(gateway))
 }
@@ -356,7 +383,7 @@ impl RegionFilter {
 }
 
 /// The regions to try for a call, in order and without duplicates.
-fn plan(
+fn regions_to_try(
     routes: &CountryRoutes<'_>,
     preferred: Option<&Region>,
     here: &DecidingNode,
@@ -534,6 +561,7 @@ impl fmt::Display for PlacementReason {
             Self::Entry => "entry",
             Self::DefaultEntry => "default entry",
             Self::FellBack => "fall-back to the default entry",
+            Self::Nearest => "fall-back to the nearest region",
             Self::Unrestricted => "no entry restricts it",
             Self::Inbound => "the carrier chooses",
         })

@@ -4,7 +4,7 @@ use tandem_catalog::ProjectCatalog;
 use tandem_model::{Account, CountryCode, DispatchRule, InboundTrunk, Residency, TrunkId};
 
 use crate::country_routes::CountryRoutes;
-use crate::{BuiltInRule, Decision, Verdict, route_sets};
+use crate::{BuiltInRule, Decision, Verdict};
 
 /// The regions of an outbound call: those of its country's route, if that has the policy `never_leave`. Over a lent trunk,
 /// the operator's route binds it too. `None` if the two have no region in common.
@@ -52,7 +52,7 @@ pub fn of_decision(
 /// both calls carry the same numbers and audio.
 fn of_dial_out(account: &Account, catalog: &ProjectCatalog) -> Option<Residency> {
     let id = account.spec.options().outbound_trunk.as_ref();
-    let trunk = id.and_then(|id| route_sets::first_trunk(catalog, id));
+    let trunk = id.and_then(|id| catalog.first_trunk(id));
     of_outbound(
         catalog,
         trunk.map(|trunk| &trunk.id),

@@ -27,29 +27,7 @@ pub const MAX_TRUNKS: usize = 32;
 /// hold for a hundred calls.
 const GOLDEN_STEP: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// The trunk with this id, or the first trunk of the set with this id, preferably of its default route. It stands for the
-/// set wherever the called number is not known yet, as for the country of national numbers.
-#[must_use]
-pub fn first_trunk<'a>(
-    catalog: &'a ProjectCatalog,
-    id: &TrunkId,
-) -> Option<&'a Arc<OutboundTrunk>> {
-    let mut id = id;
-    for _ in 0..RouteSet::MAX_DEPTH {
-        let Some(set) = catalog.route_set(id) else {
-            break;
-        };
-        let route = route_of(set, "").or(set.spec.routes.first())?;
-        id = &route
-            .targets
-            .iter()
-            .min_by_key(|target| target.priority)?
-            .id;
-    }
-    catalog.outbound_trunk(id)
-}
-
-/// The number that a call over this set dials. A national number is read once, by [`first_trunk`], because the trunks of
+/// The number that a call over this set dials. A national number is read once, by the set's first trunk, because the trunks of
 /// other countries would take it for another subscriber's.
 #[must_use]
 pub fn called_number(
@@ -57,7 +35,7 @@ pub fn called_number(
     set: &RouteSet,
     dialled: &PhoneNumber,
 ) -> PhoneNumber {
-    let Some(trunk) = first_trunk(catalog, &set.id) else {
+    let Some(trunk) = catalog.first_trunk(&set.id) else {
         return dialled.clone();
     };
     let number = dialled.without_prefix(international_prefix(trunk.spec.options.as_deref()));

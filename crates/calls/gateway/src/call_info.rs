@@ -36,7 +36,7 @@ pub(crate) struct CallInfo {
     pub(crate) route_answer: Bytes,
     /// The regions that the call never leaves. Its room may narrow them, but later changes of its route, trunk or rule do not.
     pub(crate) residency: Residency,
-    /// The service and the location that the phone of an emergency call has sent.
+    /// Set for an emergency call, with the service and the location that its caller has sent.
     pub(crate) emergency: Option<Box<Evidence>>,
     /// How many numbers the call has dialled, by TwiML and by REFER.
     pub(crate) dials: u32,

@@ -7,7 +7,7 @@ use std::sync::Mutex;
 use std::time::Instant;
 
 use tandem_limits::{ProjectShares, Rate, RecentMap, TokenBucket, units_to_leave};
-use tandem_model::{AccountId, PoolOwner, ProjectId, ReasonCode};
+use tandem_model::{PoolOwner, ProjectId, ReasonCode};
 use tandem_pools::{Permit, Pool, PoolKind};
 use tandem_tasks::lock;
 
@@ -38,7 +38,7 @@ struct CustomerLegs {
     ended: RecentMap<ProjectId, TokenBucket>,
 }
 
-/// Counts the leg of an emergency call for its account and its project, until it is dropped.
+/// Counts the leg of an emergency call for its account or PBX, and for its project, until it is dropped.
 pub(crate) struct EmergencyPermit {
     _of_account: Permit,
     _of_project: Option<Permit>,
@@ -99,18 +99,21 @@ impl LegAdmission {
         }
     }
 
-    /// `in_emergency` is the account whose emergency call the leg belongs to, and `calls` is the number of the node's legs.
+    /// `in_emergency` is the id of the account, or of the PBX's trunk, whose emergency call the leg belongs to. `calls` is
+    /// the number of the node's legs.
     pub(crate) fn admit(
         &self,
         project: ProjectId,
-        in_emergency: Option<&AccountId>,
+        in_emergency: Option<&str>,
         calls: usize,
         services: &Services,
         now: Instant,
     ) -> Result<Option<EmergencyPermit>, Shortage> {
-        // Only the phones of accounts place emergency calls, so a cluster without accounts reserves nothing.
-        let has_accounts = services.plane.cluster_routing().catalog().has_any_account();
-        let reserved = if has_accounts { self.reserved } else { 0 };
+        // A cluster in which nobody can make an emergency call reserves nothing.
+        let routing = services.plane.cluster_routing();
+        let catalog = routing.catalog();
+        let has_callers = catalog.has_any_account() || catalog.has_any_dial_out_rule();
+        let reserved = if has_callers { self.reserved } else { 0 };
         let ports_to_leave = reserved + self.ports_to_leave(project, now);
         let shortage =
             if ports_to_leave > 0 && !services.media.has_more_free_ports_than(ports_to_leave) {
@@ -169,7 +172,7 @@ impl LegAdmission {
     fn admit_emergency(
         &self,
         project: ProjectId,
-        account: &AccountId,
+        account: &str,
         has_spare: bool,
     ) -> Option<EmergencyPermit> {
         let owner = project.pool_owner("");
@@ -184,7 +187,7 @@ impl LegAdmission {
         // The reserved ports are for the first emergency call of each account.
         let of_account = acquire(
             &self.emergencies_by_account,
-            &owner.part(account.as_str()),
+            &owner.part(account),
             PORTS_PER_CALL,
         )?;
         let of_project = if project.is_default() {
@@ -225,7 +228,7 @@ mod tests {
         /// Adds legs until one is rejected, and returns their number.
         fn fill(&mut self, project: ProjectId, in_emergency: Option<u128>) -> usize {
             let admission = &self.admission;
-            let account = in_emergency.map(AccountId::from_random);
+            let account = in_emergency.map(|number| number.to_string());
             let before = self.legs.len();
             loop {
                 let kept = admission.reserved + admission.ports_to_leave(project, Instant::now());

@@ -4,15 +4,12 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_call_log::{CallEvent, TransferStep};
-use tandem_catalog::ProjectCatalog;
 use tandem_control_plane::ControlPlane;
-use tandem_dispatch::placement::may_serve;
 use tandem_failover_io::Replication;
 use tandem_membership::nodes::Capacity;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{CallId, OutboundTrunk, PhoneNumber, ReasonCode, RoomName, TrunkId};
-use tandem_outbound::{NamedTrunk, OutboundRequest};
-use tandem_outbound::{Outbound, Ringer};
+use tandem_model::{CallId, ReasonCode, RoomName};
+use tandem_outbound::{Outbound, OutboundRequest, Ringer};
 use tandem_prompts::Prompts;
 use tandem_recorder::Recorder;
 use tandem_registrar_io::phones::PhoneRegistry;
@@ -155,37 +152,14 @@ impl Services {
         DialogTags::new(self.plane.vault())
     }
 
-    /// Whether a call must wait for the rate of its trunk or the choice of its route set, or leave from the gateway
-    /// that has the trunk's registration or source address. A SIP thread can do none of this, so `ringer` must place the call.
+    /// Whether a call must wait for the rate or the registration of its trunk, choose among the trunks of its route set, or
+    /// leave from another gateway. A SIP thread can do none of this, so `ringer` must place the call.
     pub(crate) fn needs_placement(&self, request: &OutboundRequest) -> bool {
         let trunk = request.dial.trunk_id.as_ref();
         request.rate().is_some()
             || request.dial.route.is_some()
             || request.source_ip().is_some()
             || trunk.is_some_and(|trunk| !self.outbound.lines().may_call_here(trunk))
-    }
-
-    /// The trunk for a call that a peer or a rule requests. `None` if there is none, or if it cannot be called from here.
-    pub(crate) fn trunk_for(
-        &self,
-        catalog: &ProjectCatalog,
-        id: &TrunkId,
-        number: &PhoneNumber,
-    ) -> Option<NamedTrunk> {
-        let router = self.outbound.router();
-        let named = router.resolve(catalog, id, number)?;
-        // The call of a route set is placed by any gateway, and a call with a source address by the gateway that has it.
-        let is_placed = named.route.is_some() || named.trunk.spec.source_ip().is_some();
-        (is_placed || self.may_call(catalog, &named.trunk)).then_some(named)
-    }
-
-    /// Whether calls over a trunk may leave from this gateway. Calls that a peer requests cannot leave from another
-    /// one.
-    pub(crate) fn may_call(&self, catalog: &ProjectCatalog, trunk: &OutboundTrunk) -> bool {
-        let gateways = self.nodes.gateways();
-        let own = self.plane.node_id();
-        let here = gateways.iter().find(|gateway| gateway.node == own);
-        let country = trunk.spec.destination_country;
-        here.is_none_or(|here| may_serve(catalog, Some(&trunk.id), country, here))
+            || !self.outbound.leaves_from_here(request)
     }
 }

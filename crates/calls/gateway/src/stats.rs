@@ -1,7 +1,7 @@
 //! Feeds the metrics by trunk, by agent and by application.
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_model::DispatchRuleId;
+use tandem_model::{Blame, DispatchRuleId, TrunkId};
 use tandem_telemetry::instruments::{self, AgentSeries, TrunkSeries};
 
 /// Counts an ended call for its agent and its trunk, if it has them. The statistics come from the complete record, so that metrics and
@@ -24,6 +24,14 @@ pub(crate) fn count_attempt(record: &CallRecord) {
     }
     if let Some(mos) = record.mos() {
         series.record_mos(mos);
+    }
+}
+
+/// Counts the attempt at a trunk that a call leaves for the next one of its route set. The call may go on for an hour, so
+/// this does not wait for its record.
+pub(crate) fn count_failed_attempt(trunk: Option<&TrunkId>) {
+    if let Some(trunk) = trunk {
+        TrunkSeries::outbound(trunk).ended_unanswered(Blame::Carrier);
     }
 }
 

@@ -2,18 +2,19 @@
 
 use std::time::Duration;
 
+use tandem_call_log::DialAttempt;
 use tandem_consensus::decode_trunk;
 use tandem_model::{
     AccountId, BranchRole, CallId, CallOrigin, Dialtone, DispatchRuleId, Evidence, FailoverPolicy,
     Forwarded, ForwardingReason, InheritedFields, LocationObject, ParticipantSid, PartyNumbers,
-    PhoneNumber, Q850Cause, ReasonCode, Residency, Revision, RoomName, TrunkId,
+    PhoneNumber, Q850Cause, ReasonCode, Residency, Revision, RoomName, Timestamp, TrunkId,
 };
 use tandem_usage::CallOwner;
 use tandem_wire::internal as wire;
 
 use crate::{
-    CallFailed, Dial, Inheritance, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest,
-    OwnAddresses, Phones, PlacedCall, TrunkRoute,
+    CallFailed, Dial, EarlierAttempts, EarlierInvite, Inheritance, NotTaken, OutboundLimits,
+    OutboundParticipant, OutboundRequest, OwnAddresses, Phones, PlacedCall, TrunkRoute,
 };
 
 /// Reads a request from another node.
@@ -46,6 +47,12 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
                 .route
                 .map(|one| route(one).ok_or("route"))
                 .transpose()?,
+            same_carrier: request
+                .same_carrier_trunk_ids
+                .into_iter()
+                .map(TrunkId::try_new)
+                .collect::<Result<_, _>>()
+                .map_err(|_| "same_carrier_trunk_ids")?,
             number: PhoneNumber::new(&request.number),
             own: OwnAddresses {
                 request_uri: request.request_uri.map(Into::into),
@@ -99,6 +106,7 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         inheritance: Inheritance {
             fields: inherited_fields(&request.inherited_fields),
             passes_early_media: request.passes_early_media,
+            pbx: TrunkId::try_new(request.pbx_trunk_id).ok(),
         },
         correlation_id: request.correlation_id.map(Into::into),
         other_parties: PartyNumbers::from_map(&request.other_parties),
@@ -129,7 +137,27 @@ fn route(route: wire::TrunkRoute) -> Option<Box<TrunkRoute>> {
         .ok()?,
         overrides: decode_trunk(route.overrides).ok()?,
         trunk_number: route.trunk_number.as_deref().map(PhoneNumber::new),
+        earlier: route.earlier.map(earlier_attempts),
     }))
+}
+
+fn earlier_attempts(earlier: wire::EarlierAttempts) -> EarlierAttempts {
+    let time = |unix_nanos| Timestamp { unix_nanos };
+    let attempt = |attempt: wire::EarlierAttempt| DialAttempt {
+        started: time(attempt.started_unix_nanos),
+        trunk: TrunkId::try_new(attempt.trunk_id).ok(),
+        target: attempt.target.into(),
+        status: attempt.status.and_then(|status| status.try_into().ok()),
+    };
+    EarlierAttempts {
+        attempts: earlier.attempts.into_iter().map(attempt).collect(),
+        invite: earlier.invite.map(|invite| EarlierInvite {
+            started: time(invite.started_unix_nanos),
+            elapsed: Duration::from_millis(invite.elapsed_ms),
+            sip_call_id: invite.sip_call_id.into(),
+            sequence: invite.sequence,
+        }),
+    }
 }
 
 fn forwarded(call: &wire::ForwardedCall) -> Forwarded {

@@ -13,6 +13,8 @@ use tandem_model::{CallId, EndCause, ReasonCode};
 use tandem_tasks::lock;
 use tandem_usage::Denied;
 
+use crate::hand_over::settle_at;
+use crate::pass_on::PassedCalls;
 use crate::{
     CallChange, CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
     SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest, SensitiveInputChange,
@@ -23,6 +25,9 @@ use crate::{
 const KNOWN_FOR: Duration = Duration::from_secs(600);
 /// The maximum number of remembered calls; the oldest are dropped first.
 const MAX_KNOWN: usize = 65_536;
+/// A call that was passed on leaves this gateway one trip over the network after its next INVITE.
+const DEPARTURE_TIMEOUT: Duration = Duration::from_secs(2);
+const DEPARTURE_CHECK_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The gateway of this node, which places calls.
 pub trait Originate: Send + Sync + 'static {
@@ -30,23 +35,6 @@ pub trait Originate: Send + Sync + 'static {
     /// stack. An error means that no INVITE was sent or will be sent. Called once for each call; the call must continue
     /// if the future is dropped.
     fn originate(&self, request: OutboundRequest) -> BoxFuture<'static, Result<Begun, NotTaken>>;
-
-    /// Checks the trunk and the destination of a call that is about to wait in the queue of its trunk. By default all
-    /// pass.
-    ///
-    /// # Errors
-    /// [`Denied`]; the refusal is recorded.
-    fn check(&self, _request: &OutboundRequest) -> Result<(), Denied> {
-        Ok(())
-    }
-
-    /// Checks a call over one trunk of its route set against all lists and quotas. By default all pass.
-    ///
-    /// # Errors
-    /// [`Denied`]; nothing is recorded, because another trunk may take the call.
-    fn check_attempt(&self, _request: &OutboundRequest) -> Result<(), Denied> {
-        Ok(())
-    }
 
     /// Records a call that the queue of its trunk has refused. By default nothing is recorded.
     fn record_refusal(&self, _request: &OutboundRequest, _denied: &Denied) {}
@@ -165,6 +153,7 @@ pub struct LocalGateway {
     /// Unset on nodes without the role, and until the SIP threads run.
     originate: OnceLock<Arc<dyn Originate>>,
     recent: Mutex<RecentCalls>,
+    passed: Arc<PassedCalls>,
 }
 
 #[derive(Default)]
@@ -175,9 +164,10 @@ struct RecentCalls {
 }
 
 impl LocalGateway {
-    pub(crate) fn new(nodes: Arc<Nodes>) -> Self {
+    pub(crate) fn new(nodes: Arc<Nodes>, passed: Arc<PassedCalls>) -> Self {
         Self {
             nodes,
+            passed,
             originate: OnceLock::new(),
             recent: Mutex::default(),
         }
@@ -258,19 +248,6 @@ impl LocalGateway {
         originate.change_sensitive_inputs(call, change).await
     }
 
-    /// On a node without a gateway all calls pass, and are checked by the gateway that places them.
-    pub(crate) fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
-        self.originate
-            .get()
-            .map_or(Ok(()), |gateway| gateway.check(request))
-    }
-
-    pub(crate) fn check_attempt(&self, request: &OutboundRequest) -> Result<(), Denied> {
-        self.originate
-            .get()
-            .map_or(Ok(()), |gateway| gateway.check_attempt(request))
-    }
-
     pub(crate) fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
         if let Some(gateway) = self.originate.get() {
             gateway.record_refusal(request, denied);
@@ -289,7 +266,10 @@ impl LocalGateway {
 
     /// Connects or ends a branch. Returns the call if it is now answered and in its room.
     pub(crate) async fn settle(&self, call: &CallId, settlement: Settlement) -> Option<PlacedCall> {
-        self.originate.get()?.settle(call, settlement).await
+        match self.passed.gateway_of(call) {
+            Some(node) => settle_at(&self.nodes, node, call, settlement).await,
+            None => self.originate.get()?.settle(call, settlement).await,
+        }
     }
 
     /// Whether this node's gateway accepts a call now. Repeated requests for a placed call are always accepted.
@@ -328,11 +308,25 @@ impl LocalGateway {
                 "this node has no gateway",
             ));
         };
-        if request.ends_with_asker {
+        let is_passed_on = request.earlier_attempts().is_some();
+        if is_passed_on {
+            // The call may be coming back, and its first request would wait for itself.
+            self.wait_for_departure(&request.call).await;
+        }
+        if is_passed_on || request.ends_with_asker {
+            self.passed.forget(&request.call);
             return begin(request, originate).await;
         }
         let beginning = self.recent().join(request, originate, Instant::now());
         beginning.await
+    }
+
+    /// Waits until the SIP thread has let go of a call that it has passed on.
+    async fn wait_for_departure(&self, call: &CallId) {
+        let deadline = Instant::now() + DEPARTURE_TIMEOUT;
+        while self.nodes.plane().calls().has_live(call) && Instant::now() < deadline {
+            tokio::time::sleep(DEPARTURE_CHECK_INTERVAL).await;
+        }
     }
 
     fn recent(&self) -> MutexGuard<'_, RecentCalls> {

@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures::FutureExt as _;
 use tandem_consensus::NodeId;
 use tandem_membership::nodes::Nodes;
-use tandem_model::ReasonCode;
+use tandem_model::{CallId, ReasonCode};
 use tandem_peers::Peers;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_client::CallsClient;
@@ -20,7 +20,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
 use crate::outcome::RingingCall;
-use crate::{NotTaken, OutboundRequest, PlaceError, from_wire, to_wire};
+use crate::{NotTaken, OutboundRequest, PlaceError, PlacedCall, Settlement, from_wire, to_wire};
 
 /// The timeout for a gateway's `ready`, beside the time to connect; then another gateway is tried.
 const READY_TIMEOUT: Duration = Duration::from_secs(2);
@@ -28,6 +28,8 @@ const READY_TIMEOUT: Duration = Duration::from_secs(2);
 const PLACED_TIMEOUT: Duration = Duration::from_secs(10);
 /// The timeout for the answer, longer than any ringing timeout.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(24 * 3_600);
+/// The timeout for the reply to a settlement. A call that is connected enters its room in this time.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Messages to a gateway for one call: the request and `go`.
 const MESSAGES: usize = 2;
 
@@ -119,6 +121,30 @@ impl GatewayStream {
         let received = timeout(max_wait, self.receiver.message()).await;
         received.ok()?.ok()??.word
     }
+}
+
+/// Connects or ends a call at another node. Returns the call if it is now answered and in its room.
+pub(crate) async fn settle_at(
+    nodes: &Nodes,
+    node: NodeId,
+    call: &CallId,
+    settlement: Settlement,
+) -> Option<PlacedCall> {
+    let mut request = wire::SettleRequest {
+        call_id: call.to_string(),
+        ..wire::SettleRequest::default()
+    };
+    if let Settlement::End(reason, cause) = settlement {
+        request.end_reason = reason.code().to_owned();
+        request.q850_cause = cause.q850.map_or(0, u32::from);
+        request.is_completed_elsewhere = cause.is_completed_elsewhere;
+    }
+    let settle = |channel| async { CallsClient::new(channel).settle(request).await };
+    let Ok(reply) = nodes.peers().call(node, SETTLE_TIMEOUT, settle).await else {
+        tracing::debug!(%call, node, "gateway did not confirm settlement");
+        return None;
+    };
+    from_wire::placed(reply.placed?)
 }
 
 fn gateway_unreachable(why: &str) -> NotTaken {

@@ -1,7 +1,7 @@
-//! Outbound calls: any node takes the request, and placement chooses the gateway that sends the INVITE.
+//! Outbound calls: any node takes the request, and its [`plan`] names the trunk and the gateway that send the INVITE.
 //!
 //! ```text
-//! request ─► Outbound: placement decides ────┬─► this node ─► LocalGateway ─► Originate (the gateway)
+//! request ─► Outbound: the plan decides ─────┬─► this node ─► LocalGateway ─► Originate (the gateway)
 //!               ▲                            └─► another node: request ─► ready ─► go ─► placed ─► answered
 //!               └── gateway gone before "go": try the next one, by policy
 //! ```
@@ -24,7 +24,9 @@ pub mod lines;
 mod metrics;
 mod outcome;
 pub mod pacing;
+mod pass_on;
 mod place;
+pub mod plan;
 mod relocate;
 mod request;
 mod ring;
@@ -35,6 +37,7 @@ mod script;
 mod sensitive_input;
 mod service;
 mod to_wire;
+pub mod toll;
 mod transfer;
 mod trunk_choice;
 mod trunk_health;
@@ -44,6 +47,7 @@ pub use forwarding::forwarded;
 pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
 pub use metrics::{CallPlaced, PlacementMetrics};
 pub use outcome::PlaceError;
+pub use pass_on::{EarlierAttempts, EarlierInvite, PassedCall};
 pub use place::{MAX_TRIES, Outbound};
 pub use relocate::{MoveError, MoveRequest};
 pub use request::{
@@ -60,7 +64,7 @@ pub use sensitive_input::{
 };
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
-pub use trunk_choice::{ChoiceStage, ChosenTrunk, LimitCheck, TrunkChooser};
+pub use trunk_choice::{ChosenTrunk, Refusals, TrunkChooser};
 pub use trunk_health::{TrunkFailure, TrunkHealth};
 pub use trunk_route::{NamedTrunk, TrunkRoute, TrunkRouter};
 

@@ -1,13 +1,13 @@
-//! Chooses a gateway for an outbound call, and tries the next one if that gateway is unreachable, full or draining.
+//! Offers an outbound call to the gateway that its plan names, and plans again if that one is unreachable, full or draining.
 //!
 //! A remote gateway sends its INVITE only after this node confirms with the message `go`; see `hand_over.rs`.
 //!
 //! A call may have to wait first: for its *turn*, if its trunk limits the calls per second, and for its *line*, if the
 //! trunk is registered at its provider by one gateway, from which the call must then leave.
 
-use std::collections::BTreeMap;
 use std::future::pending;
 use std::path::Path;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -15,27 +15,26 @@ use futures::FutureExt as _;
 use futures::future::join_all;
 use tandem_call_log::trunks::TrunkStates;
 use tandem_consensus::NodeId;
-use tandem_dispatch::placement::{
-    GatewayState, GatewayView, Load, Placed, PlacementRequest, Unplaced, place,
-};
+use tandem_dispatch::placement::{GatewayState, Placed, Unplaced};
 use tandem_membership::nodes::Nodes;
 use tandem_model::{CallId, ReasonCode, TrunkId};
 use tandem_tasks::Spawner;
 use tandem_telemetry::spans;
-use tandem_usage::Usage;
+use tandem_usage::{Denied, Usage};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::calls_client::CallsClient;
 use tracing::Instrument as _;
 
-use crate::hand_over::hand_over;
+use crate::hand_over::{hand_over, settle_at};
 use crate::lines::{LineGateway, Lines};
 use crate::outcome::RingingCall;
 use crate::pacing::Pacer;
+use crate::plan::{self, Attempt, Stage};
+use crate::trunk_choice::may_try_another_gateway;
 use crate::{
     CallFailed, CallPlaced, ChosenTrunk, LocalGateway, NotTaken, OutboundRequest, PlaceError,
-    PlacedCall, PlacementMetrics, Settlement, TrunkRouter, from_wire,
+    PlacedCall, PlacementMetrics, Refusals, Settlement, TrunkChooser, TrunkHealth, TrunkRouter,
 };
-use crate::{TrunkChooser, TrunkHealth};
 
 /// A call is given up when this many gateways have not taken it, and at least ten seconds have passed.
 pub const MAX_TRIES: usize = 4;
@@ -45,8 +44,6 @@ const MIN_OFFER_TIME: Duration = Duration::from_secs(10);
 /// The timeout for asking another node whether it has placed a call, beside the time to connect. It outlasts a lost SYN,
 /// because a missing answer may make two calls of one.
 const REPEAT_TIMEOUT: Duration = Duration::from_millis(1_500);
-/// The timeout for another node's reply. A call that is connected enters its room in this time.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Places outbound calls from any gateway of the cluster.
 pub struct Outbound {
@@ -56,6 +53,18 @@ pub struct Outbound {
     trunk_states: TrunkStates,
     metrics: Arc<dyn PlacementMetrics>,
     router: TrunkRouter,
+}
+
+/// The search of one call for its gateway.
+#[derive(Default)]
+struct GatewaySearch {
+    /// The gateway that has the flow of a phone. It is tried once, before that of the plan.
+    preferred: Option<NodeId>,
+    refusals: Refusals,
+    /// `None` while the call waits for its first turn.
+    began: Option<Instant>,
+    /// `None` until a gateway is sought. It does not depend on the outcome of the call.
+    metric: Option<CallPlaced>,
 }
 
 impl Outbound {
@@ -68,7 +77,8 @@ impl Outbound {
         metrics: Arc<dyn PlacementMetrics>,
         tasks: &Spawner,
     ) -> Arc<Self> {
-        let gateway = Arc::new(LocalGateway::new(Arc::clone(&nodes)));
+        let passed = Arc::default();
+        let gateway = Arc::new(LocalGateway::new(Arc::clone(&nodes), Arc::clone(&passed)));
         let cut_off = {
             let gateway = Arc::clone(&gateway);
             move |call: &_, reason| {
@@ -82,8 +92,10 @@ impl Outbound {
         let trunk_states = TrunkStates::default();
         let chooser = Arc::new(TrunkChooser {
             nodes: Arc::clone(&nodes),
+            usage: Arc::clone(usage),
             lines,
             pacer,
+            passed,
             health: TrunkHealth::new(trunk_states.clone()),
         });
         Arc::new(Self {
@@ -136,12 +148,23 @@ impl Outbound {
         &self.nodes
     }
 
-    /// Decides the placement of a call without placing it.
+    /// The plan that [`Self::place_call`] would carry out now.
     #[must_use]
-    pub fn explain_placement(&self, wanted: &PlacementRequest<'_>) -> Placed {
-        let holder = |trunk| self.chooser.lines.gateway_of(trunk).holder();
-        let line = wanted.trunk.and_then(holder);
-        self.decide_placement(wanted, &BTreeMap::new(), line)
+    pub fn plan(&self, request: &OutboundRequest) -> Vec<Attempt> {
+        let mut request = request.clone();
+        request.residency = plan::residency(&request, &self.nodes.plane().cluster_catalog());
+        let planner = self.chooser.planner(&request, &Refusals::default());
+        planner.plan(&request, Stage::Placement).collect()
+    }
+
+    /// Whether the plan of a call lets it leave from this gateway, over its present trunk.
+    #[must_use]
+    pub fn leaves_from_here(&self, request: &OutboundRequest) -> bool {
+        let planner = self
+            .chooser
+            .planner_at_gateway(request, &Refusals::default());
+        let placed = planner.place(request).outcome;
+        placed.is_ok_and(|gateway| gateway.node == self.nodes.plane().node_id())
     }
 
     /// Whether the gateway `node` could place a call now. False for a call to a phone or over a line, because such a call
@@ -152,34 +175,9 @@ impl Outbound {
         if request.dial.phones.is_some() || request.dial.trunk_id.as_ref().is_some_and(is_line) {
             return false;
         }
-        self.decide_placement(&placement_request(request), &BTreeMap::new(), Some(node))
-            .outcome
-            .is_ok()
-    }
-
-    fn decide_placement(
-        &self,
-        wanted: &PlacementRequest<'_>,
-        tried: &BTreeMap<NodeId, GatewayState>,
-        only: Option<NodeId>,
-    ) -> Placed {
-        let mut gateways = self.nodes.gateways();
-        gateways.retain(|gateway| only.is_none_or(|only| gateway.node == only));
-        // A refusal is newer than the last heartbeat of that gateway.
-        for GatewayView { node, state, .. } in &mut gateways {
-            if let Some(found) = tried.get(node) {
-                *state = *found;
-            }
-        }
-        place(
-            &self
-                .nodes
-                .plane()
-                .catalog_of(CallId::project_of(wanted.call)),
-            wanted,
-            &gateways,
-            &self.nodes.here(),
-        )
+        let mut planner = self.chooser.planner(request, &Refusals::default());
+        planner.gateways.retain(|gateway| gateway.node == node);
+        planner.place(request).outcome.is_ok()
     }
 
     /// Places a call from a gateway that the country routes allow. Resolves when the call is placed; when it is
@@ -188,142 +186,204 @@ impl Outbound {
     /// # Errors
     /// [`PlaceError`], which says whether an INVITE may have been sent.
     pub async fn place_call(&self, request: OutboundRequest) -> Result<PlacedCall, PlaceError> {
-        let ringing = self.begin_call(&request, None, pending()).await?;
-        if request.wait_until_answered {
+        let waits_for_answer = request.wait_until_answered;
+        let ringing = self.begin_call(request, None, pending()).await?;
+        if waits_for_answer {
             ringing.answer.await?;
         }
         Ok(ringing.call)
     }
 
-    /// Places a call when its turn has come, unless `cancelled` resolves before that.
+    /// Places a call when its turn has come, unless `cancelled` resolves before that. The `preferred` gateway is tried first.
     pub(crate) async fn begin_call(
         &self,
-        request: &OutboundRequest,
+        mut request: OutboundRequest,
         preferred: Option<NodeId>,
         cancelled: impl Future<Output = ()>,
     ) -> Result<RingingCall, PlaceError> {
-        // A repeated request whose call is placed needs no turn.
-        if (request.rate().is_none() && request.dial.route.is_none())
-            || (request.may_be_repeat && self.find_placed(&request.call).await.is_some())
-        {
-            return self.begin_now(request, preferred).await;
+        // A repeat needs no turn. It is not counted in the metrics, because its first request was.
+        if let Some(joined) = self.join_placed(&request).await {
+            return joined;
         }
-        let ChosenTrunk { request, turn } = tokio::select! {
-            chosen = self.chooser.wait_for_trunk(request, &self.gateway) => chosen?,
-            () = cancelled => return Err(CallFailed::unavailable(ReasonCode::Cancelled).into()),
+        request.residency = plan::residency(&request, &self.nodes.plane().cluster_catalog());
+        let mut search = GatewaySearch {
+            preferred,
+            ..GatewaySearch::default()
         };
-        let begun = self.begin_now(&request, preferred).await;
-        if let (Some(turn), Err(PlaceError::Unplaced(_))) = (turn, &begun) {
-            turn.give_back();
+        let begun = if request.rate().is_none() && request.dial.route.is_none() {
+            self.offer_over_trunk(&request, &mut search).await
+        } else {
+            self.offer_in_turn(&request, &mut search, cancelled).await
+        };
+        if let Some(metric) = search.metric {
+            self.metrics.placed(metric);
+            if let Err(PlaceError::Unplaced(unplaced)) = &begun {
+                let trunk = request.dial.trunk_id.as_ref();
+                tandem_call_log::report_unplaced(request.call.project(), trunk, unplaced.reason);
+            }
         }
         begun
     }
 
-    /// Places a call from the `preferred` gateway if that takes it, else from one that placement chooses.
-    async fn begin_now(
+    /// The call of an earlier request with the same id; `None` if no gateway has placed it.
+    async fn join_placed(
         &self,
         request: &OutboundRequest,
-        preferred: Option<NodeId>,
-    ) -> Result<RingingCall, PlaceError> {
-        if request.may_be_repeat
-            && let Some(node) = self.find_placed(&request.call).await
-        {
-            tracing::debug!(call = %request.call, node, "repeated request joins its call");
-            // A repeat is not counted in the metrics, because its first request was.
-            return match self.offer(node, request).await? {
-                Ok(call) => Ok(call),
-                // That gateway has placed the call before, so no other one may be tried.
-                Err(_) => Err(PlaceError::Unknown { node }),
-            };
+    ) -> Option<Result<RingingCall, PlaceError>> {
+        if !request.may_be_repeat {
+            return None;
         }
-        let mut metric = CallPlaced::Nowhere;
-        let placed = self
-            .offer_to_gateways(request, preferred, &mut metric)
-            .await;
-        self.metrics.placed(metric);
-        if let Err(PlaceError::Unplaced(unplaced)) = &placed {
-            let trunk = request.dial.trunk_id.as_ref();
-            tandem_call_log::report_unplaced(request.call.project(), trunk, unplaced.reason);
-        }
-        placed
+        let node = self.find_placed(&request.call).await?;
+        tracing::debug!(call = %request.call, node, "repeated request joins its call");
+        let offered = self.offer(node, request).await;
+        // That gateway has placed the call before, so no other one may be tried.
+        Some(offered.and_then(|offered| offered.map_err(|_| PlaceError::Unknown { node })))
     }
 
-    /// Offers a call to one gateway after the other. `metric` is set to the metric for this request, which does not
-    /// depend on the outcome of the call.
-    async fn offer_to_gateways(
+    /// Offers a call that has neither a choice of trunks nor a queue to one gateway after the other.
+    async fn offer_over_trunk(
         &self,
         request: &OutboundRequest,
-        mut preferred: Option<NodeId>,
-        metric: &mut CallPlaced,
+        search: &mut GatewaySearch,
     ) -> Result<RingingCall, PlaceError> {
-        let mut tried = BTreeMap::new();
-        let wanted = placement_request(request);
+        loop {
+            if let Some(call) = self.offer_to_next(request, search).await? {
+                return Ok(call);
+            }
+        }
+    }
+
+    /// Waits for the turn of the plan's first attempt, and offers that to one gateway after the other. A refusal may put another
+    /// trunk first.
+    async fn offer_in_turn(
+        &self,
+        request: &OutboundRequest,
+        search: &mut GatewaySearch,
+        cancelled: impl Future<Output = ()>,
+    ) -> Result<RingingCall, PlaceError> {
+        let mut cancelled = pin!(cancelled);
+        loop {
+            let chosen = tokio::select! {
+                chosen = self.chooser.choose(request, Stage::Placement, &search.refusals) => chosen,
+                () = &mut cancelled => return Err(CallFailed::unavailable(ReasonCode::Cancelled).into()),
+            };
+            let chosen = chosen.map_err(|denied| self.refuse_in_queue(request, denied))?;
+            // Another request with the same id may have had its turn meanwhile.
+            if chosen.turn.is_some()
+                && let Some(joined) = self.join_placed(request).await
+            {
+                chosen.give_back();
+                return joined;
+            }
+            match self.offer_while_first(&chosen, search).await {
+                Ok(Some(call)) => return Ok(call),
+                Ok(None) => chosen.give_back(),
+                Err(error @ PlaceError::Unplaced(_)) => {
+                    chosen.give_back();
+                    return Err(error);
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+
+    /// `None` once the refusals of gateways have put another trunk first.
+    async fn offer_while_first(
+        &self,
+        chosen: &ChosenTrunk,
+        search: &mut GatewaySearch,
+    ) -> Result<Option<RingingCall>, PlaceError> {
+        loop {
+            let call = self.offer_to_next(&chosen.request, search).await?;
+            if call.is_some()
+                || self
+                    .chooser
+                    .prefers_another(&chosen.request, &search.refusals)
+            {
+                return Ok(call);
+            }
+        }
+    }
+
+    fn refuse_in_queue(&self, request: &OutboundRequest, denied: Denied) -> Unplaced {
+        if denied.reason != ReasonCode::GatewaysDraining {
+            self.gateway.record_refusal(request, &denied);
+        }
+        Unplaced {
+            reason: denied.reason,
+            text: denied.text,
+        }
+    }
+
+    /// Offers a call to its next gateway. `None` if that has not taken it, and another one may.
+    async fn offer_to_next(
+        &self,
+        request: &OutboundRequest,
+        search: &mut GatewaySearch,
+    ) -> Result<Option<RingingCall>, PlaceError> {
+        let began = *search.began.get_or_insert_with(Instant::now);
+        self.chooser
+            .wait_for_line(request, &search.refusals, began)
+            .await;
+        let node = self.next_gateway(request, search).await?;
+        tracing::debug!(call = %request.call, node, attempt = search.refusals.count() + 1, "gateway chosen");
+        let not_taken = match self.offer(node, request).await? {
+            Ok(call) => return Ok(Some(call)),
+            Err(not_taken) => not_taken,
+        };
+        search.metric = Some(CallPlaced::Nowhere);
+        let reason = not_taken.reason;
+        if !self
+            .chooser
+            .note_refusal(node, request, &not_taken, &mut search.refusals)
+        {
+            let text = not_taken.text.into();
+            return Err(Unplaced { reason, text }.into());
+        }
+        let tries = search.refusals.count();
+        if tries >= MAX_TRIES && began.elapsed() >= MIN_OFFER_TIME {
+            let text =
+                format!("{tries} gateways did not accept the call; the last error is: {not_taken}");
+            return Err(Unplaced { reason, text }.into());
+        }
+        Ok(None)
+    }
+
+    async fn next_gateway(
+        &self,
+        request: &OutboundRequest,
+        search: &mut GatewaySearch,
+    ) -> Result<NodeId, Unplaced> {
+        let place = || {
+            self.chooser
+                .planner(request, &search.refusals)
+                .place(request)
+        };
         let lacks_gateway = |placed: &Placed| {
             let outcome = placed.outcome.as_ref();
             outcome.is_err_and(|why| may_try_another_gateway(why.reason))
         };
-        let began = Instant::now();
-        loop {
-            let refusal = |node| tried.get(&node).copied();
-            let line = self.chooser.wait_for_gateway(request, refusal, began).await;
-            // All attempts leave from one gateway, so the gateway that a later trunk of the route set needs is preferred.
-            let reserve = self.chooser.gateway_of_reserve(request);
-            let mut placed = self.decide_placement(&wanted, &tried, line.or(reserve));
-            if line.is_none() && reserve.is_some() && placed.outcome.is_err() {
-                placed = self.decide_placement(&wanted, &tried, None);
-            }
-            if preferred.is_none() && lacks_gateway(&placed) {
-                // A gateway may have become free since its last heartbeat.
-                self.nodes.refresh_heartbeats().await;
-                placed = self.decide_placement(&wanted, &tried, line);
-            }
-            if request.is_emergency && line.is_some() && placed.outcome.is_err() {
-                // The provider may admit the call from another address, which is better than no attempt.
-                placed = self.decide_placement(&wanted, &tried, None);
-            }
-            *metric = CallPlaced::of(&placed);
-            // An emergency call exceeds the limits of its phone's gateway if no other one takes it.
-            let own_node = self.nodes.plane().node_id();
-            if request.is_emergency
-                && lacks_gateway(&placed)
-                && !tried.contains_key(&own_node)
-                && self.nodes.can_send_from(wanted.source_ip)
-            {
-                preferred = Some(own_node);
-            }
-            // The preferred gateway holds the flow of a phone, and is tried once, before the choice of placement.
-            let node = match preferred.take() {
-                Some(node) => node,
-                None => placed.outcome.inspect_err(|unplaced| {
-                    tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for call");
-                })?.node,
-            };
-            tracing::debug!(call = %request.call, node, attempt = tried.len() + 1, "gateway chosen");
-            let not_taken = match self.offer(node, request).await? {
-                Ok(call) => return Ok(call),
-                Err(not_taken) => not_taken,
-            };
-            *metric = CallPlaced::Nowhere;
-            tracing::warn!(node, call = %request.call, why = %not_taken, "a gateway did not accept a call");
-            if !may_try_another_gateway(not_taken.reason) {
-                return Err(PlaceError::Unplaced(Unplaced {
-                    reason: not_taken.reason,
-                    text: not_taken.text.into(),
-                }));
-            }
-            tried.insert(node, state_of(&not_taken));
-            if not_taken.reason == ReasonCode::GatewaysAway {
-                self.nodes.doubt(node);
-            }
-            if tried.len() >= MAX_TRIES && began.elapsed() >= MIN_OFFER_TIME {
-                return Err(PlaceError::Unplaced(Unplaced {
-                    reason: not_taken.reason,
-                    text: format!(
-                        "{} gateways did not accept the call; the last error is: {not_taken}",
-                        tried.len()
-                    ),
-                }));
-            }
+        let mut placed = place();
+        if search.preferred.is_none() && lacks_gateway(&placed) {
+            // A gateway may have become free since its last heartbeat.
+            self.nodes.refresh_heartbeats().await;
+            placed = place();
+        }
+        search.metric = Some(CallPlaced::of(&placed));
+        // An emergency call exceeds the limits of its phone's gateway if no other one takes it.
+        let own_node = self.nodes.plane().node_id();
+        if request.is_emergency
+            && lacks_gateway(&placed)
+            && search.refusals.state_of(own_node).is_none()
+            && self.nodes.can_send_from(request.source_ip())
+        {
+            search.preferred = Some(own_node);
+        }
+        match search.preferred.take() {
+            Some(node) => Ok(node),
+            None => placed.outcome.map(|gateway| gateway.node).inspect_err(|unplaced| {
+                tracing::debug!(call = %request.call, reason = %unplaced.reason, "no gateway for call");
+            }),
         }
     }
 
@@ -363,21 +423,7 @@ impl Outbound {
         if node == self.nodes.plane().node_id() {
             return self.gateway.settle(call, settlement).await;
         }
-        let mut request = wire::SettleRequest {
-            call_id: call.to_string(),
-            ..wire::SettleRequest::default()
-        };
-        if let Settlement::End(reason, cause) = settlement {
-            request.end_reason = reason.code().to_owned();
-            request.q850_cause = cause.q850.map_or(0, u32::from);
-            request.is_completed_elsewhere = cause.is_completed_elsewhere;
-        }
-        let settle = |channel| async { CallsClient::new(channel).settle(request).await };
-        let Ok(reply) = self.nodes.peers().call(node, SETTLE_TIMEOUT, settle).await else {
-            tracing::debug!(%call, node, "gateway did not confirm settlement");
-            return None;
-        };
-        from_wire::placed(reply.placed?)
+        settle_at(&self.nodes, node, call, settlement).await
     }
 
     /// Finds the gateway that has already placed a call.
@@ -402,39 +448,5 @@ impl Outbound {
             reply.has_placed.then_some(one.node)
         });
         join_all(asked).await.into_iter().flatten().next()
-    }
-}
-
-fn placement_request(request: &OutboundRequest) -> PlacementRequest<'_> {
-    PlacementRequest {
-        trunk: request.dial.trunk_id.as_ref(),
-        country: request.country(),
-        region: request.region.as_ref(),
-        residency: &request.residency,
-        source_ip: request.source_ip(),
-        call: request.call.as_str(),
-    }
-}
-
-/// Whether another gateway might take a call that was refused for this reason.
-fn may_try_another_gateway(reason: ReasonCode) -> bool {
-    matches!(
-        reason,
-        ReasonCode::GatewaysAway
-            | ReasonCode::GatewaysDraining
-            | ReasonCode::GatewaysFull
-            | ReasonCode::SourceIpUnavailable
-    )
-}
-
-/// The state to assume for a gateway that did not take a call, while another one is chosen.
-fn state_of(not_taken: &NotTaken) -> GatewayState {
-    if not_taken.reason == ReasonCode::GatewaysDraining {
-        GatewayState::Draining
-    } else if not_taken.reason == ReasonCode::GatewaysFull {
-        // A limit of zero calls counts as full.
-        GatewayState::Ready(Load::default())
-    } else {
-        GatewayState::Away
     }
 }

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_catalog::ProjectCatalog;
+use tandem_dispatch::parties::{OutboundCall, Parties};
 use tandem_dispatch::{account_attributes, residency};
 use tandem_model::{
     Account, AccountId, Attributes, BranchRole, CallId, CallOrigin, CountryCode, Dialtone,
@@ -13,7 +14,7 @@ use tandem_model::{
 };
 use tandem_usage::{CallOwner, Denied};
 
-use crate::{NamedTrunk, TrunkRoute};
+use crate::{EarlierAttempts, EarlierInvite, NamedTrunk, TrunkRoute};
 
 /// A request for an outbound call. It is complete, so that any gateway can place the call without look-ups.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -46,7 +47,7 @@ pub struct OutboundRequest {
     pub revision: Revision,
     /// Set if the call is one of several that ring for one answer.
     pub role: Option<BranchRole>,
-    /// A phone has dialled an emergency number, so no list, quota or rate applies. No API client can set it.
+    /// No list, quota or rate applies. `tandem_dispatch::emergency` says which calls have it, and no API client can set it.
     pub is_emergency: bool,
     /// The context that the call takes over from the one that has led to it.
     pub inheritance: Inheritance,
@@ -65,6 +66,8 @@ pub struct Inheritance {
     pub fields: InheritedFields,
     /// The caller waits for this callee alone, and can hear its early media.
     pub passes_early_media: bool,
+    /// The inbound trunk of the PBX that makes an emergency call, whose share of the ports this call takes.
+    pub pbx: Option<TrunkId>,
 }
 
 /// The callee's address, and the caller's identity that the callee sees.
@@ -76,6 +79,8 @@ pub struct Dial {
     pub trunk: OutboundTrunkSpec,
     /// The other trunks of the call, if it has named a route set.
     pub route: Option<Box<TrunkRoute>>,
+    /// The stored trunks that lead to a host that the request has chosen. Their limits apply too. The gateway finds them.
+    pub same_carrier: Vec<TrunkId>,
     /// The user part of the Request-URI.
     pub number: PhoneNumber,
     /// Addresses from the request that replace the generated ones.
@@ -93,6 +98,32 @@ pub struct Dial {
 }
 
 impl Dial {
+    /// A call that has no trunk yet.
+    #[must_use]
+    pub fn new(number: PhoneNumber, from_number: PhoneNumber) -> Self {
+        Self {
+            trunk_id: None,
+            trunk: OutboundTrunkSpec::default(),
+            route: None,
+            same_carrier: Vec::new(),
+            number,
+            own: OwnAddresses::default(),
+            from_number,
+            display_name: None,
+            origin: CallOrigin::default(),
+            dtmf: "".into(),
+            phones: None,
+        }
+    }
+
+    /// A call over a trunk, with one of its numbers. `None` if there is no number to show.
+    #[must_use]
+    pub fn from_trunk(named: NamedTrunk) -> Option<Self> {
+        let mut dial = Self::new(PhoneNumber::new(""), PhoneNumber::new(""));
+        dial.use_trunk(named)?;
+        Some(dial)
+    }
+
     /// Sends the call over a trunk, with one of its numbers. `None` if there is no number to show.
     #[must_use]
     pub fn use_trunk(&mut self, named: NamedTrunk) -> Option<()> {
@@ -101,6 +132,7 @@ impl Dial {
         self.trunk_id = Some(named.trunk.id.clone());
         self.trunk = named.trunk.spec.clone();
         self.route = named.route;
+        self.same_carrier.clear();
         Some(())
     }
 
@@ -283,6 +315,70 @@ impl CallFailed {
 }
 
 impl OutboundRequest {
+    /// A call into a room, which no other call has led to, with the defaults of all settings.
+    #[must_use]
+    pub fn new(call: CallId, dial: Dial, room: RoomName, revision: Revision) -> Self {
+        Self {
+            call,
+            rule: None,
+            participant: OutboundParticipant {
+                room,
+                identity: format!("sip_{}", dial.number.as_str()).into(),
+                name: "".into(),
+                metadata: "".into(),
+                attributes: Attributes::new(),
+                hide_phone_number: false,
+                dialtone: None,
+                krisp_enabled: false,
+                caller_codec: None,
+                may_replace: false,
+            },
+            dial,
+            region: None,
+            residency: Residency::ANYWHERE,
+            limits: OutboundLimits::default(),
+            owner: CallOwner::default(),
+            wait_until_answered: true,
+            ends_with_asker: false,
+            may_be_repeat: false,
+            revision,
+            role: None,
+            is_emergency: false,
+            inheritance: Inheritance::default(),
+            correlation_id: None,
+            other_parties: PartyNumbers::default(),
+        }
+    }
+
+    /// The parties of the INVITE, as the trunk writes them.
+    #[must_use]
+    pub fn parties(&self, catalog: &ProjectCatalog, gateway_host: &str) -> Parties {
+        let dial = &self.dial;
+        let call = OutboundCall {
+            called: &dial.number,
+            calling: &dial.from_number,
+            display_name: dial.display_name.as_deref(),
+            to_user: dial.own.to_user.as_deref(),
+            origin: &dial.origin,
+            is_emergency: self.is_emergency,
+            home: self.home_country(catalog),
+            gateway_host,
+        };
+        Parties::of(call, &dial.trunk)
+    }
+
+    /// `None` unless another gateway has passed the call on.
+    #[must_use]
+    pub fn earlier_attempts(&self) -> Option<&EarlierAttempts> {
+        self.dial.route.as_ref()?.earlier.as_ref()
+    }
+
+    /// `None` unless another gateway has sent an INVITE for the call.
+    #[must_use]
+    pub fn earlier_invite(&self) -> Option<&EarlierInvite> {
+        self.earlier_attempts()?.invite.as_ref()
+    }
+
     /// Sends the call to the phones of an account. The account fills in the settings that the request leaves open.
     #[must_use]
     pub fn to_account(mut self, account: &Account, has_own_identity: bool) -> Self {

@@ -136,10 +136,11 @@ impl<'a> Ring<'a> {
             self.forwardings.note(&request);
             self.events.push(Box::pin(async move {
                 let cancelled = step_over.changed().map(drop);
-                let result = outbound.begin_call(&request, holder, cancelled).await;
+                let id = request.call.clone();
                 let is_lead = request.role == Some(BranchRole::Lead);
+                let result = outbound.begin_call(request, holder, cancelled).await;
                 Event::Placed {
-                    id: request.call,
+                    id,
                     is_lead,
                     result,
                 }

@@ -5,8 +5,9 @@ use tandem_usage::CallOwner;
 use tandem_wire::internal as wire;
 
 use crate::{
-    CallFailed, Dial, Inheritance, NotTaken, OutboundLimits, OutboundParticipant, OutboundRequest,
-    OwnAddresses, Phones, PlacedCall, TrunkRoute, from_wire, to_wire,
+    CallFailed, Dial, EarlierAttempts, EarlierInvite, Inheritance, NotTaken, OutboundLimits,
+    OutboundParticipant, OutboundRequest, OwnAddresses, Phones, PlacedCall, TrunkRoute, from_wire,
+    to_wire,
 };
 
 samples! { s,
@@ -17,15 +18,17 @@ samples! { s,
         // Only the node that chooses the gateway reads these.
         region: None, may_be_repeat: false,
     }
-    struct Dial { trunk_id, trunk, route, number, own, from_number, display_name, origin, dtmf, phones }
-    struct TrunkRoute { set, untried, attempt_timeout, failover, overrides, trunk_number }
+    struct Dial { trunk_id, trunk, route, same_carrier, number, own, from_number, display_name, origin, dtmf, phones }
+    struct TrunkRoute { set, untried, attempt_timeout, failover, overrides, trunk_number, earlier }
+    struct EarlierAttempts { attempts, invite }
+    struct EarlierInvite { started, elapsed, sip_call_id, sequence }
     struct OwnAddresses { request_uri, to, to_user, from }
     struct Phones { account, bindings }
     struct OutboundParticipant {
         room, identity, name, metadata, attributes, hide_phone_number, dialtone, krisp_enabled, caller_codec, may_replace,
     }
     struct OutboundLimits { ringing_timeout, max_call_duration, max_forwards, transfers }
-    struct Inheritance { fields, passes_early_media }
+    struct Inheritance { fields, passes_early_media, pbx }
 
     struct PlacedCall { participant, sip_call_id, custom_fields }
     struct NotTaken { reason, text }
@@ -40,7 +43,8 @@ samples! { s,
 fn request() {
     RoundTrips::new(
         "internal",
-        "PlaceRequest InheritedField TrunkRoute ForwardedCall CallEvidence EvidenceField",
+        "PlaceRequest InheritedField TrunkRoute ForwardedCall CallEvidence EvidenceField EarlierAttempts EarlierAttempt \
+         EarlierInvite",
     )
     .seeds(300)
     .run(|s| {

@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use tandem_call_log::DialAttempt;
 use tandem_consensus::encode_trunk;
 use tandem_model::{BranchRole, Dialtone, Evidence, Forwarded, ForwardingReason, InheritedFields};
 use tandem_wire::internal as wire;
 
-use crate::{CallFailed, NotTaken, OutboundRequest, PlacedCall, TrunkRoute};
+use crate::{CallFailed, EarlierAttempts, NotTaken, OutboundRequest, PlacedCall, TrunkRoute};
 
 pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
     let OutboundRequest {
@@ -20,18 +21,15 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
         .iter()
         .map(|(name, value)| (name.to_string(), value.to_string()));
     let text = |text: &Option<Box<str>>| text.as_deref().map(str::to_owned);
-    let millis = |span: Duration| u64::try_from(span.as_millis()).unwrap_or(u64::MAX);
     let phones = dial.phones.as_ref();
     wire::PlaceRequest {
         owner: Some(request.owner.to_wire()),
         call_id: request.call.to_string(),
-        trunk_id: dial
-            .trunk_id
-            .as_ref()
-            .map(ToString::to_string)
-            .unwrap_or_default(),
+        trunk_id: id_or_empty(dial.trunk_id.as_ref()),
         trunk: encode_trunk(&dial.trunk),
         route: dial.route.as_deref().map(route),
+        same_carrier_trunk_ids: dial.same_carrier.iter().map(ToString::to_string).collect(),
+        pbx_trunk_id: id_or_empty(request.inheritance.pbx.as_ref()),
         number: dial.number.as_str().to_owned(),
         from_number: dial.from_number.as_str().to_owned(),
         display_name: text(&dial.display_name),
@@ -78,12 +76,16 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
         inherited_fields: inherited_fields(&request.inheritance.fields),
         max_forwards: request.limits.max_forwards.map(u32::from),
         transfers: request.limits.transfers.into(),
-        rule_id: request
-            .rule
-            .as_ref()
-            .map(ToString::to_string)
-            .unwrap_or_default(),
+        rule_id: id_or_empty(request.rule.as_ref()),
     }
+}
+
+fn id_or_empty(id: Option<&impl ToString>) -> String {
+    id.map(ToString::to_string).unwrap_or_default()
+}
+
+fn millis(span: Duration) -> u64 {
+    u64::try_from(span.as_millis()).unwrap_or(u64::MAX)
 }
 
 fn inherited_fields(fields: &InheritedFields) -> Vec<wire::InheritedField> {
@@ -107,6 +109,25 @@ fn route(route: &TrunkRoute) -> wire::TrunkRoute {
         failover_after_early_media: route.failover.follows_early_media(),
         overrides: encode_trunk(&route.overrides),
         trunk_number: number.map(|number| number.as_str().to_owned()),
+        earlier: route.earlier.as_ref().map(earlier_attempts),
+    }
+}
+
+fn earlier_attempts(earlier: &EarlierAttempts) -> wire::EarlierAttempts {
+    let attempt = |attempt: &DialAttempt| wire::EarlierAttempt {
+        started_unix_nanos: attempt.started.unix_nanos,
+        trunk_id: id_or_empty(attempt.trunk.as_ref()),
+        target: attempt.target.to_string(),
+        status: attempt.status.map(u32::from),
+    };
+    wire::EarlierAttempts {
+        attempts: earlier.attempts.iter().map(attempt).collect(),
+        invite: earlier.invite.as_ref().map(|invite| wire::EarlierInvite {
+            started_unix_nanos: invite.started.unix_nanos,
+            elapsed_ms: millis(invite.elapsed),
+            sip_call_id: invite.sip_call_id.to_string(),
+            sequence: invite.sequence,
+        }),
     }
 }
 

@@ -1,79 +1,89 @@
-//! Chooses the trunk for the next attempt of a call over a route set.
+//! Gives the plan of a call its inputs, and waits for the turn of its first attempt.
 //!
-//! The node that is asked for the call chooses first, because the trunk decides the gateway and the queue. The gateway
-//! confirms or changes that choice by its own knowledge, and chooses again after each failure.
-//!
-//! A *route set* lists trunks to try one after the other. A trunk's *rate* is its limit of calls per second, and a
-//! *turn* is the permit to send one INVITE within it. A *line* is a trunk that one gateway registers at its provider.
+//! A trunk's *rate* is its limit of calls per second, and a *turn* is the permit to send one INVITE within it.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use futures::future::select_ok;
-use tandem_catalog::ProjectCatalog;
 use tandem_consensus::NodeId;
-use tandem_dispatch::placement::{GatewayState, GatewayView, may_serve};
-use tandem_dispatch::residency;
+use tandem_dispatch::placement::{GatewayState, GatewayView, Load};
 use tandem_membership::nodes::Nodes;
-use tandem_model::{OutboundTrunk, ReasonCode, TrunkId};
-use tandem_usage::Denied;
+use tandem_model::{CallId, OutboundTrunk, ReasonCode, TrunkId};
+use tandem_usage::{Budget, Denied, Usage};
 
-use crate::lines::Lines;
+use crate::lines::{LineGateway, Lines};
 use crate::pacing::{Pacer, Permit, Rate};
-use crate::{OutboundRequest, TrunkHealth};
+use crate::pass_on::PassedCalls;
+use crate::plan::{Attempt, Drawback, LiveState, Obstacle, Planner, Stage};
+use crate::{NotTaken, OutboundRequest, TrunkHealth};
 
 /// A trunk is below its rate if a call gets its turn within this time.
 const SHORT_WAIT: Duration = Duration::from_secs(1);
-/// The longest wait of a first attempt at its gateway. The requesting node waits ten seconds for the INVITE.
-const FIRST_ATTEMPT_WAIT: Duration = Duration::from_secs(5);
-
-/// The point in the life of a call at which a trunk is chosen.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ChoiceStage {
-    /// The call has no gateway yet.
-    Placement,
-    /// The call is at its gateway, and has not begun.
-    FirstAttempt,
-    /// The call is in its room, and a trunk has failed.
-    Failover,
-}
-
-/// Checks a call against the lists and quotas of its trunk and its owner, without counting it.
-pub type LimitCheck<'a> = &'a (dyn Fn(&OutboundRequest) -> Result<(), Denied> + Sync);
+/// The longest wait of a call whose sender waits for the INVITE, which it does for ten seconds.
+const AWAITED_WAIT: Duration = Duration::from_secs(5);
 
 /// A call over the chosen trunk.
 pub struct ChosenTrunk {
-    /// The request with that trunk.
+    /// The request with that trunk, which is the first of its untried ones.
     pub request: OutboundRequest,
+    /// The gateway, if that is another node.
+    pub elsewhere: Option<NodeId>,
     /// The turn at a trunk with a rate.
     pub turn: Option<Permit>,
+}
+
+impl ChosenTrunk {
+    /// Passes the turn to the next call, because no INVITE was sent.
+    pub fn give_back(self) {
+        if let Some(turn) = self.turn {
+            turn.give_back();
+        }
+    }
+}
+
+/// The gateways that have not taken a call, each with the state that this shows. It is newer than their last heartbeat.
+#[derive(Default)]
+pub struct Refusals(BTreeMap<NodeId, GatewayState>);
+
+impl Refusals {
+    pub(crate) fn count(&self) -> usize {
+        self.0.len()
+    }
+
+    pub(crate) fn state_of(&self, node: NodeId) -> Option<GatewayState> {
+        self.0.get(&node).copied()
+    }
 }
 
 /// Chooses among the trunks that a call has not tried.
 pub struct TrunkChooser {
     pub(crate) nodes: Arc<Nodes>,
+    pub(crate) usage: Arc<Usage>,
     pub(crate) lines: Arc<Lines>,
     pub(crate) pacer: Arc<Pacer>,
+    pub(crate) passed: Arc<PassedCalls>,
     pub(crate) health: TrunkHealth,
 }
 
-/// The prospects of a call over a trunk, best first. A trunk is only tried when no better one is left.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Prospect {
-    Good,
-    /// No gateway for the trunk is ready, or another gateway has registered it, or none has for an emergency call.
-    Doubtful,
-    Failing,
-    /// No ready gateway has the trunk's source address. The trunk is only chosen so that the call fails with this reason.
-    LacksSourceIp,
-}
+impl LiveState for TrunkChooser {
+    fn is_failing(&self, trunk: &OutboundTrunk) -> bool {
+        !self.health.allows_call(trunk, Instant::now())
+    }
 
-struct Candidate {
-    /// Its trunk has no limit of calls per second any more, because the call waits for `rate` instead.
-    request: OutboundRequest,
-    rate: Option<Rate>,
-    prospect: Prospect,
+    fn line(&self, trunk: &TrunkId) -> LineGateway {
+        self.lines.gateway_of(trunk)
+    }
+
+    fn check_quotas(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied> {
+        self.usage.check(call, budgets)
+    }
+
+    fn round_trip(&self, node: NodeId) -> Duration {
+        self.nodes.links().estimate(node).unwrap_or(Duration::MAX)
+    }
 }
 
 impl TrunkChooser {
@@ -85,180 +95,198 @@ impl TrunkChooser {
 
     /// Whether a call that has begun has another trunk which is not known to fail.
     #[must_use]
-    pub fn has_working_trunk(&self, request: &OutboundRequest, check: LimitCheck<'_>) -> bool {
-        let candidates = self.candidates(request, ChoiceStage::Failover, check);
-        candidates.is_ok_and(|all| all.iter().any(|one| one.prospect < Prospect::Failing))
+    pub fn has_working_trunk(&self, request: &OutboundRequest) -> bool {
+        let next = self.next_attempt(request, Stage::Failover, &Refusals::default());
+        next.is_some_and(|attempt| attempt.drawback < Some(Drawback::Failing))
     }
 
     /// Whether the trunk of a call is known to fail, and the call has another one, which can be no worse.
     #[must_use]
-    pub fn can_leave_failing_trunk(
-        &self,
-        request: &OutboundRequest,
-        check: LimitCheck<'_>,
-    ) -> bool {
+    pub fn can_leave_failing_trunk(&self, request: &OutboundRequest) -> bool {
         let catalog = self.nodes.plane().catalog_of(request.call.project());
         let id = request.dial.trunk_id.as_ref();
         let trunk = id.and_then(|id| catalog.outbound_trunk(id));
-        let is_failing = trunk.is_some_and(|trunk| !self.health.allows_call(trunk, Instant::now()));
-        is_failing
+        trunk.is_some_and(|trunk| self.is_failing(trunk))
             && self
-                .candidates(request, ChoiceStage::Failover, check)
-                .is_ok()
+                .next_attempt(request, Stage::Failover, &Refusals::default())
+                .is_some()
     }
 
-    /// Chooses the first trunk that can take the call now. Waits for a turn only if all are at their rate.
+    /// Whether the plan of a call without a gateway now begins with another trunk than its own.
+    pub(crate) fn prefers_another(&self, request: &OutboundRequest, refusals: &Refusals) -> bool {
+        let next = self.next_attempt(request, Stage::Placement, refusals);
+        next.is_some_and(|attempt| attempt.request.dial.trunk_id != request.dial.trunk_id)
+    }
+
+    /// Chooses the first attempt of the plan that can be made now. Waits for a turn only if all are at their rate.
+    ///
+    /// At [`Stage::Placement`], a call without any possible attempt goes on with its first one. Its gateway then refuses it,
+    /// and so the record is made within the call's regions.
     ///
     /// # Errors
-    /// [`Denied`], with the limit of the preferred trunk.
+    /// [`Denied`], with the obstacle of the first attempt, or the refusal of its queue.
     pub async fn choose(
         &self,
         request: &OutboundRequest,
-        stage: ChoiceStage,
-        check: LimitCheck<'_>,
+        stage: Stage,
+        refusals: &Refusals,
     ) -> Result<ChosenTrunk, Denied> {
-        let candidates = self.candidates(request, stage, check)?;
+        let candidates = self.candidates(request, stage, refusals)?;
         let mut chosen = self.first_with_turn(&candidates, stage).await?;
         let dial = &mut chosen.request.dial;
         if let (Some(id), Some(route)) = (&dial.trunk_id, &mut dial.route) {
             tracing::debug!(call = %request.call, set = %route.set, trunk = %id, ?stage, "a route set has chosen a trunk");
             route.untried.retain(|other| other != id);
-            if stage == ChoiceStage::Placement {
-                route.untried.insert(0, id.clone());
-            } else {
+            route.untried.insert(0, id.clone());
+            if stage != Stage::Placement && chosen.elsewhere.is_none() {
                 self.health.begin_attempt(id, Instant::now());
             }
         }
         Ok(chosen)
     }
 
-    /// A ready gateway that has the source address of a stored trunk; `None` if the trunk names no address.
-    pub(crate) fn gateway_with_source_ip(&self, id: &TrunkId) -> Option<NodeId> {
-        let catalog = self.nodes.plane().cluster_catalog();
-        let trunk = catalog.containing(id.as_str()).outbound_trunk(id)?;
-        let ip = trunk.spec.source_ip()?;
-        self.nodes
-            .gateways()
-            .iter()
-            .filter(|gateway| matches!(gateway.state, GatewayState::Ready(_)))
-            .find(|gateway| gateway.source_ips.contains(&ip))
-            .map(|gateway| gateway.node)
+    /// Notes that a gateway has not taken a call. Returns whether another one might.
+    pub(crate) fn note_refusal(
+        &self,
+        node: NodeId,
+        request: &OutboundRequest,
+        why: &NotTaken,
+        refusals: &mut Refusals,
+    ) -> bool {
+        if !may_try_another_gateway(why.reason) {
+            tracing::debug!(node, call = %request.call, %why, "a gateway has refused a call");
+            return false;
+        }
+        tracing::warn!(node, call = %request.call, %why, "a gateway did not accept a call");
+        let state = if why.reason == ReasonCode::GatewaysDraining {
+            GatewayState::Draining
+        } else if why.reason == ReasonCode::GatewaysFull {
+            // A limit of zero calls counts as full.
+            GatewayState::Ready(Load::default())
+        } else {
+            GatewayState::Away
+        };
+        refusals.0.insert(node, state);
+        if why.reason == ReasonCode::GatewaysAway {
+            self.nodes.doubt(node);
+        }
+        true
     }
 
-    /// The allowed trunks with the best prospect, up to the first that has no rate. At least one.
+    pub(crate) fn planner(&self, request: &OutboundRequest, refusals: &Refusals) -> Planner<'_> {
+        let mut gateways = self.nodes.gateways();
+        for gateway in &mut gateways {
+            gateway.state = refusals.state_of(gateway.node).unwrap_or(gateway.state);
+        }
+        let cluster = self.nodes.plane().cluster_catalog();
+        Planner {
+            catalog: cluster.view_or_closed(request.call.project()),
+            cluster,
+            gateways,
+            here: self.nodes.here(),
+            state: self,
+        }
+    }
+
+    /// For a call that this gateway has accepted. It counts as idle, so that the call stays here if its region allows that.
+    pub(crate) fn planner_at_gateway(
+        &self,
+        request: &OutboundRequest,
+        refusals: &Refusals,
+    ) -> Planner<'_> {
+        let mut planner = self.planner(request, refusals);
+        let state = GatewayState::Ready(Load {
+            most_calls: 1,
+            ..Load::default()
+        });
+        let node = planner.here.node;
+        match planner.gateways.iter_mut().find(|one| one.node == node) {
+            Some(own) => own.state = state,
+            None => planner.gateways.push(GatewayView {
+                node,
+                region: planner.here.region.clone(),
+                countries: Vec::new(),
+                source_ips: Vec::new(),
+                state,
+            }),
+        }
+        planner
+    }
+
+    fn planner_for(
+        &self,
+        request: &OutboundRequest,
+        stage: Stage,
+        refusals: &Refusals,
+    ) -> Planner<'_> {
+        if stage == Stage::Placement {
+            self.planner(request, refusals)
+        } else {
+            self.planner_at_gateway(request, refusals)
+        }
+    }
+
+    fn next_attempt(
+        &self,
+        request: &OutboundRequest,
+        stage: Stage,
+        refusals: &Refusals,
+    ) -> Option<Attempt> {
+        let planner = self.planner_for(request, stage, refusals);
+        let mut plan = planner.plan(request, stage);
+        plan.find(|attempt| attempt.obstacle.is_none())
+    }
+
+    /// The possible attempts with the mildest drawback, up to the first that has no rate. At least one.
     fn candidates(
         &self,
         request: &OutboundRequest,
-        stage: ChoiceStage,
-        check: LimitCheck<'_>,
-    ) -> Result<Vec<Candidate>, Denied> {
-        let mut candidates: Vec<Candidate> = Vec::new();
-        let mut refusal = None;
-        for (prospect, trunk) in self.ranked(request, stage) {
-            let is_settled = |last: &Candidate| last.rate.is_none() || last.prospect < prospect;
-            if candidates.last().is_some_and(is_settled) {
+        stage: Stage,
+        refusals: &Refusals,
+    ) -> Result<Vec<Attempt>, Denied> {
+        let planner = self.planner_for(request, stage, refusals);
+        let mut candidates: Vec<Attempt> = Vec::new();
+        let mut left_out = None;
+        for attempt in planner.plan(request, stage) {
+            if candidates
+                .last()
+                .is_some_and(|last| last.drawback < attempt.drawback)
+            {
                 break;
             }
-            let mut request = request.over_trunk(&trunk);
-            let rate = request.rate();
-            if rate.is_some() {
-                Rate::lift(&mut request.dial.trunk);
+            if let Some(obstacle) = &attempt.obstacle {
+                let trunk = attempt.request.dial.trunk_id.as_ref().map(TrunkId::as_str);
+                tracing::debug!(call = %request.call, trunk, reason = %obstacle.refusal().reason, "a plan leaves out a trunk");
+                left_out.get_or_insert(attempt);
+                continue;
             }
-            match check(&request) {
-                Ok(()) => candidates.push(Candidate {
-                    request,
-                    rate,
-                    prospect,
-                }),
-                Err(denied) => {
-                    tracing::debug!(call = %request.call, trunk = %trunk.id, reason = %denied.reason, "a route set skips a trunk");
-                    refusal.get_or_insert(denied);
-                }
+            let has_queue = attempt.request.rate().is_some();
+            candidates.push(attempt);
+            if !has_queue {
+                break;
             }
         }
-        if candidates.is_empty() {
-            return Err(refusal.unwrap_or_else(|| Denied {
-                reason: ReasonCode::NoGateway,
-                text: "no trunk of the route set may be used from this gateway".to_owned(),
-            }));
+        if !candidates.is_empty() {
+            return Ok(candidates);
         }
-        Ok(candidates)
-    }
-
-    fn ranked(
-        &self,
-        request: &OutboundRequest,
-        stage: ChoiceStage,
-    ) -> Vec<(Prospect, Arc<OutboundTrunk>)> {
-        let catalog = self.nodes.plane().catalog_of(request.call.project());
-        let gateways = self.nodes.gateways();
-        let untried = request.dial.route.iter().flat_map(|route| &route.untried);
-        let rank = |id| {
-            let trunk = catalog.outbound_trunk(id)?;
-            let prospect = self.prospect(request, trunk, stage, &catalog, &gateways)?;
-            Some((prospect, Arc::clone(trunk)))
-        };
-        let mut ranked: Vec<_> = untried.filter_map(rank).collect();
-        // The sort is stable, so priorities and weights decide among equal prospects.
-        ranked.sort_by_key(|(prospect, _)| *prospect);
-        ranked
-    }
-
-    /// `None` if the country or the source address of the trunk forbids the call here.
-    fn prospect(
-        &self,
-        request: &OutboundRequest,
-        trunk: &OutboundTrunk,
-        stage: ChoiceStage,
-        catalog: &ProjectCatalog,
-        gateways: &[GatewayView],
-    ) -> Option<Prospect> {
-        let own = request.dial.route.as_ref()?.overrides.destination_country;
-        let country = own.or(trunk.spec.destination_country);
-        let of_country = residency::of_outbound(catalog, Some(&trunk.id), country)?;
-        let regions = request.residency.intersection(&of_country)?;
-        // The room and the copies of a call that has begun may be anywhere within its regions already.
-        if stage == ChoiceStage::Failover && regions != request.residency {
-            return None;
+        match left_out {
+            Some(attempt) if stage == Stage::Placement => Ok(vec![attempt]),
+            Some(Attempt {
+                obstacle: Some(obstacle),
+                ..
+            }) => Err(obstacle.refusal().clone()),
+            Some(_) | None => Err(Denied {
+                reason: ReasonCode::NoOutboundTrunk,
+                text: "the route set has no further trunk".to_owned(),
+            }),
         }
-        let source_ip = trunk.spec.source_ip();
-        let serves = |gateway: &GatewayView| {
-            may_serve(catalog, Some(&trunk.id), country, gateway)
-                && gateway.can_send_from(source_ip)
-        };
-        let is_reachable = if stage == ChoiceStage::Placement {
-            let is_ready = |one: &&GatewayView| matches!(one.state, GatewayState::Ready(_));
-            let has_gateway = gateways.iter().filter(is_ready).any(serves);
-            if source_ip.is_some() && !has_gateway {
-                return Some(Prospect::LacksSourceIp);
-            }
-            // Other calls wait for their line, because the operator prefers it.
-            let would_wait = request.is_emergency && self.lines.is_down(&trunk.id);
-            !would_wait && has_gateway
-        } else {
-            let own = self.nodes.plane().node_id();
-            if gateways
-                .iter()
-                .any(|gateway| gateway.node == own && !serves(gateway))
-            {
-                return None;
-            }
-            self.lines.may_call_here(&trunk.id)
-        };
-        Some(if !self.health.allows_call(trunk, Instant::now()) {
-            Prospect::Failing
-        } else if is_reachable {
-            Prospect::Good
-        } else {
-            Prospect::Doubtful
-        })
     }
 
     /// The first candidate that is below its rate, or else the one whose turn comes first.
     async fn first_with_turn(
         &self,
-        candidates: &[Candidate],
-        stage: ChoiceStage,
+        candidates: &[Attempt],
+        stage: Stage,
     ) -> Result<ChosenTrunk, Denied> {
         if candidates.len() > 1 {
             for candidate in candidates {
@@ -268,8 +296,8 @@ impl TrunkChooser {
             }
         }
         let max_wait = match stage {
-            ChoiceStage::FirstAttempt => FIRST_ATTEMPT_WAIT,
-            ChoiceStage::Placement | ChoiceStage::Failover => Duration::MAX,
+            Stage::FirstAttempt | Stage::Arrival => AWAITED_WAIT,
+            Stage::Placement | Stage::Failover => Duration::MAX,
         };
         let turns = candidates
             .iter()
@@ -280,18 +308,43 @@ impl TrunkChooser {
 
     async fn take_turn(
         &self,
-        candidate: &Candidate,
-        stage: ChoiceStage,
+        attempt: &Attempt,
+        stage: Stage,
         max_wait: Duration,
     ) -> Result<ChosenTrunk, Denied> {
-        let request = candidate.request.clone();
+        let mut request = attempt.request.clone();
+        let waits = match attempt.obstacle {
+            // A gateway may be back by the call's turn.
+            None | Some(Obstacle::NoGateway(_)) => true,
+            // So may a place among the concurrent calls of a dialler's trunk.
+            Some(Obstacle::Quota(_)) => request.dial.route.is_none(),
+            Some(Obstacle::Forbidden(_)) => false,
+        };
         let mut turn = None;
-        if let Some(mut rate) = candidate.rate.clone() {
+        if let Some(mut rate) = request.rate().filter(|_| waits) {
             rate.max_wait = rate.max_wait.min(max_wait);
             // A call that is at its gateway has waited once already, and a branch rings for a caller.
-            let is_urgent = stage != ChoiceStage::Placement || request.role.is_some();
+            let is_urgent = stage != Stage::Placement || request.role.is_some();
             turn = Some(self.pacer.turn(&rate, &request.call, is_urgent).await?);
+            Rate::lift(&mut request.dial.trunk);
         }
-        Ok(ChosenTrunk { request, turn })
+        let gateway = attempt.placed.outcome.as_ref().ok();
+        let node = gateway.map(|gateway| gateway.node);
+        Ok(ChosenTrunk {
+            request,
+            elsewhere: node.filter(|node| *node != self.nodes.plane().node_id()),
+            turn,
+        })
     }
+}
+
+/// Whether another gateway might take a call that was refused for this reason.
+pub(crate) fn may_try_another_gateway(reason: ReasonCode) -> bool {
+    matches!(
+        reason,
+        ReasonCode::GatewaysAway
+            | ReasonCode::GatewaysDraining
+            | ReasonCode::GatewaysFull
+            | ReasonCode::SourceIpUnavailable
+    )
 }

@@ -16,6 +16,8 @@ use tandem_model::{
     OutboundTrunkSpec, PhoneNumber, RouteSet, TrunkId, international_prefix,
 };
 
+use crate::EarlierAttempts;
+
 /// The number of counters of calls. Routes that share one keep their weights, but less evenly.
 const COUNTERS: usize = 256;
 
@@ -34,6 +36,8 @@ pub struct TrunkRoute {
     pub overrides: OutboundTrunkSpec,
     /// The calling number, if it was taken from the trunk. Another trunk then shows a number of its own.
     pub trunk_number: Option<PhoneNumber>,
+    /// Set while a gateway passes the call on to another one.
+    pub earlier: Option<EarlierAttempts>,
 }
 
 /// The trunk with which a call begins.
@@ -72,11 +76,40 @@ impl TrunkRouter {
         id: &TrunkId,
         dialled: &PhoneNumber,
     ) -> Option<NamedTrunk> {
+        self.resolve_counting(catalog, id, dialled, 1)
+    }
+
+    /// What [`Self::resolve`] would return next. Without a number, a set offers the trunks of all its routes.
+    #[must_use]
+    pub fn preview(
+        &self,
+        catalog: &ProjectCatalog,
+        id: &TrunkId,
+        dialled: &PhoneNumber,
+    ) -> Option<NamedTrunk> {
+        match catalog.route_set(id) {
+            Some(set) if dialled.as_str().is_empty() && !catalog.is_lent_indirectly(id) => {
+                NamedTrunk::of_set(set, &all_trunks(catalog, set), dialled.clone())
+            }
+            Some(_) | None => self.resolve_counting(catalog, id, dialled, 0),
+        }
+    }
+
+    /// Counts `calls` for the route of a set.
+    fn resolve_counting(
+        &self,
+        catalog: &ProjectCatalog,
+        id: &TrunkId,
+        dialled: &PhoneNumber,
+        calls: u64,
+    ) -> Option<NamedTrunk> {
         if catalog.is_lent_indirectly(id) {
             return None;
         }
         if let Some(set) = catalog.route_set(id) {
-            return self.resolve_set(catalog, set, dialled);
+            let number = called_number(catalog, set, dialled);
+            let turn = self.turns(set, &number).fetch_add(calls, Ordering::Relaxed);
+            return NamedTrunk::of_set(set, &trunks_of(catalog, set, &number, turn), number);
         }
         let trunk = catalog.outbound_trunk(id)?;
         Some(NamedTrunk {
@@ -85,17 +118,6 @@ impl TrunkRouter {
             from_number: trunk.spec.numbers.choose(&mut rand::rng()).cloned(),
             route: None,
         })
-    }
-
-    fn resolve_set(
-        &self,
-        catalog: &ProjectCatalog,
-        set: &RouteSet,
-        dialled: &PhoneNumber,
-    ) -> Option<NamedTrunk> {
-        let number = called_number(catalog, set, dialled);
-        let trunks = trunks_of(catalog, set, &number, self.next_turn(set, &number));
-        NamedTrunk::of_set(set, &trunks, number)
     }
 
     /// Like [`Self::resolve`], for an emergency number. It matches no prefix, so all trunks of a set are tried: first those
@@ -116,12 +138,12 @@ impl TrunkRouter {
         NamedTrunk::of_set(set, &trunks, number.clone())
     }
 
-    fn next_turn(&self, set: &RouteSet, number: &PhoneNumber) -> u64 {
+    fn turns(&self, set: &RouteSet, number: &PhoneNumber) -> &AtomicU64 {
         let mut hasher = DefaultHasher::new();
         set.id.hash(&mut hasher);
         let route = route_of(set, &matched_form(number));
         route.map(|route| &route.prefix).hash(&mut hasher);
-        self.turns[hasher.finish() as usize % COUNTERS].fetch_add(1, Ordering::Relaxed)
+        &self.turns[hasher.finish() as usize % COUNTERS]
     }
 }
 
@@ -154,6 +176,7 @@ impl NamedTrunk {
             failover: set.spec.failover.clone(),
             overrides: OutboundTrunkSpec::default(),
             trunk_number: from_number.clone(),
+            earlier: None,
         };
         Some(Self {
             trunk,

@@ -163,9 +163,14 @@ impl Ledger {
     /// Goes on counting an answered call that another process has admitted, without checking its quotas.
     pub(crate) fn resume(&mut self, call: &CallId, budgets: &[Budget], now: u64) {
         if !self.calls.contains_key(call) {
-            // The process that admitted the call has already counted it for the day.
-            self.add_call(call, budgets, 0, now);
+            self.adopt(call, budgets, now);
             self.answer(call, now);
+        }
+    }
+
+    pub(crate) fn adopt(&mut self, call: &CallId, budgets: &[Budget], now: u64) {
+        if !self.calls.contains_key(call) {
+            self.add_call(call, budgets, 0, now);
         }
     }
 

@@ -118,6 +118,11 @@ impl Usage {
         }
     }
 
+    /// Counts an unanswered call as live. Another gateway has admitted it, and counted it for the day.
+    pub fn adopt(&self, call: &CallId, budgets: &[Budget]) {
+        self.change(|ledger, now| ledger.adopt(call, budgets, now));
+    }
+
     /// Begins to count the minutes of a call.
     pub fn answer(&self, call: &CallId) {
         self.change_call(call, Ledger::answer);

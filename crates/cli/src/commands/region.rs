@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::{Args, Subcommand};
 use tandem_wire::admin::{
     CallPart, CountryRoute, DeleteCountryRouteRequest, ExplainPlacementRequest,
-    ListCountryRoutesRequest, PlacementStep, SetCountryRouteRequest,
+    ListCountryRoutesRequest, PlacementStep, PlannedAttempt, SetCountryRouteRequest,
 };
 
 use crate::CliError;
@@ -41,6 +41,17 @@ const CONSIDERED: &[Column<PlacementStep>] = &[
     }),
 ];
 
+/// The plan of an outbound call.
+pub(super) const ATTEMPTS: &[Column<PlannedAttempt>] = &[
+    ("ATTEMPT", |attempt| Cell::text(&attempt.trunk_id)),
+    ("NAME", |attempt| Cell::text(&attempt.name)),
+    ("DIALS", |attempt| Cell::text(&attempt.number)),
+    ("REGION", |attempt| Cell::text(&attempt.region)),
+    ("NODE", |attempt| Cell::text(&attempt.node_id)),
+    ("DRAWBACK", |attempt| Cell::text(&attempt.drawback)),
+    ("LEFT OUT", |attempt| Cell::text(&attempt.text)),
+];
+
 const PARTS: &[Column<CallPart>] = &[
     ("PART", |part| Cell::text(&part.part)),
     ("REGION", |part| Cell::text(&part.regions)),
@@ -63,9 +74,15 @@ pub struct PlacementArgs {
     /// Destination country as ISO 3166-1 alpha-2; omit it for a trunk without a country
     #[arg(long, value_name = "COUNTRY", default_value = "")]
     pub country: String,
-    /// The call's trunk, inbound or outbound
+    /// The call's trunk, inbound or outbound, or its route set
     #[arg(long, value_name = "NAME|ID", default_value = "")]
     pub trunk: NameOrId,
+    /// Called number of an outbound call, to check it against prefixes and limits
+    #[arg(long, value_name = "NUMBER", default_value = "")]
+    pub to: String,
+    /// Calling number of an outbound call; by default the trunk's first
+    #[arg(long, value_name = "NUMBER", default_value = "")]
+    pub from: String,
     /// The rule that takes an inbound call
     #[arg(long, value_name = "NAME|ID", default_value = "")]
     pub rule: NameOrId,
@@ -106,7 +123,7 @@ pub struct RouteSetArgs {
     /// Keep every part of a call in these regions, and fail the call if that is not possible
     #[arg(long)]
     pub never_leave: bool,
-    /// End --never-leave, so that calls may use the default route; a new route does so anyway
+    /// End --never-leave, so that calls may leave from other regions; a new route does so anyway
     #[arg(long, conflicts_with = "never_leave")]
     pub fall_back: bool,
     /// Comment, connection and output options.
@@ -188,7 +205,7 @@ fn delete(args: &RouteDeleteArgs, out: &mut dyn Write) -> Result<(), CliError> {
     })
 }
 
-/// Shows the chosen gateway or the reason for none, then tables of the call's parts and of the gateways that were
+/// Shows the chosen gateway or the refusal, then tables of the call's attempts, of its parts and of the gateways that were
 /// considered.
 fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let request = ExplainPlacementRequest {
@@ -198,11 +215,16 @@ fn explain(args: &PlacementArgs, out: &mut dyn Write) -> Result<(), CliError> {
         trunk_id: Named::CARRIER.id(&args.common.connection, &args.trunk)?,
         rule_id: Named::RULE.id(&args.common.connection, &args.rule)?,
         agent_name: args.agent.clone(),
+        to: args.to.clone(),
+        from: args.from.clone(),
     };
     let placement =
         Client::new(&args.common.connection)?.call(&methods::EXPLAIN_PLACEMENT, &request)?;
     show(&args.common.output, placement.json(), out, |_| {
-        let outcome = record(&placement.json_without(&["considered", "parts"]));
+        let mut outcome = record(&placement.json_without(&["attempts", "considered", "parts"]));
+        if !request.trunk_id.is_empty() && !placement.attempts.is_empty() {
+            outcome = format!("{outcome}\n{}", rows(ATTEMPTS, &placement.attempts));
+        }
         let considered = rows(CONSIDERED, &placement.considered);
         if placement.parts.is_empty() {
             return format!("{outcome}\n{considered}");

@@ -61,6 +61,8 @@ pub struct ProjectCatalog {
     registered_users: NumberIndex<TrunkId>,
     rule_numbers: NumberIndex<DispatchRuleId>,
     rule_names: RuleNames,
+    /// The number of rules that forward to the dialled number.
+    dial_out_rules: usize,
     /// The operator's trunks and route sets that the project may use. They are not among its objects.
     lent: Arc<LentCarriers>,
     /// Replaces `lent` in [`Self::redacted`], which every request of the project needs.
@@ -258,6 +260,23 @@ impl ProjectCatalog {
     /// Outbound trunks by ascending id.
     pub fn outbound_trunks(&self) -> impl DoubleEndedIterator<Item = &Arc<OutboundTrunk>> {
         self.outbound_trunks.values()
+    }
+
+    /// The trunk with this id, or the first trunk of the set with this id, preferably of its default route. It stands for the
+    /// set wherever the called number is not known yet, as for the country of national numbers.
+    #[must_use]
+    pub fn first_trunk(&self, id: &TrunkId) -> Option<&Arc<OutboundTrunk>> {
+        let mut id = id;
+        for _ in 0..RouteSet::MAX_DEPTH {
+            let Some(set) = self.route_set(id) else {
+                break;
+            };
+            let routes = &set.spec.routes;
+            let default = routes.iter().find(|route| route.prefix.is_empty());
+            let targets = &default.or(routes.first())?.targets;
+            id = &targets.iter().min_by_key(|target| target.priority)?.id;
+        }
+        self.outbound_trunk(id)
     }
 
     /// The numbers of all inbound trunks, and then those of all outbound ones. A number may occur several times.
@@ -546,6 +565,10 @@ impl ProjectCatalog {
             None => self.dispatch_rules.remove(id),
         };
         let before = before.as_ref();
+        let [dialled_out, dials_out] =
+            [before, now].map(|rule| rule.is_some_and(|rule| rule.spec.forwards_to_dialled()));
+        self.dial_out_rules =
+            self.dial_out_rules + usize::from(dials_out) - usize::from(dialled_out);
         self.rule_claims.replace(id, before, now);
         self.rule_names
             .replace(before.map(Arc::as_ref), now.map(Arc::as_ref));

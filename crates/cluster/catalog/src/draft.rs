@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use tandem_model::{ReceivedFormat, TrunkId, WebhookKey, international_prefix};
 
+use crate::decide::limit_to_home;
 use crate::numbers::{replace_prefix, shared_prefix};
-use crate::{Object, ObjectId, ProjectCatalog};
+use crate::{Event, Object, ObjectId, ProjectCatalog};
 
 /// The wanted state of some objects. [`crate::plan()`] finds the events that lead there.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -22,7 +23,7 @@ pub struct Draft {
 
 impl Draft {
     /// Gives objects that a person wrote the form in which other commands store them: numbers have `+` in place of the
-    /// international prefix, and rules have media options.
+    /// international prefix, rules have media options, and accounts that dial out have allowed destinations.
     pub fn normalize(&mut self, catalog: &ProjectCatalog) {
         let trunks = self.put.iter_mut().filter_map(normalize_trunk);
         let prefixes: HashMap<TrunkId, Box<str>> = trunks.collect();
@@ -39,6 +40,26 @@ impl Draft {
             replace_prefix(&mut spec.scope.numbers, prefix);
             replace_prefix(&mut spec.scope.inbound_numbers, prefix);
             spec.media.get_or_insert_default();
+        }
+        self.limit_accounts(catalog);
+    }
+
+    fn limit_accounts(&mut self, catalog: &ProjectCatalog) {
+        if self.put.iter().all(|object| object.as_account().is_none()) {
+            return;
+        }
+        let carriers = self
+            .put
+            .iter()
+            .filter(|object| matches!(object, Object::OutboundTrunk(_) | Object::RouteSet(_)));
+        let with_carriers =
+            catalog.assuming(&Vec::from_iter(carriers.cloned().map(Event::created)));
+        for object in &mut self.put {
+            if let Object::Account(account) = object {
+                let stored = catalog.accounts().by_id(account.id.as_str());
+                let stored = stored.map(|stored| &stored.spec);
+                limit_to_home(&mut Arc::make_mut(account).spec, stored, &with_carriers);
+            }
         }
     }
 

@@ -83,6 +83,7 @@ macro_rules! read_outbound_fields {
                 .as_deref()
                 .map(read_source_ip)
                 .transpose()?,
+            is_paused: $message.paused,
             profile: $message.profile.as_ref().map(read_profile).transpose()?,
             ..read_common_fields!($message)
         }
@@ -118,6 +119,7 @@ pub(crate) fn write_outbound_fields(options: &TrunkOptions) -> wire::SipOutbound
         registration: options.registration.as_ref().map(write_registration),
         max_queue_time: options.max_queue_time.map(write_duration),
         source_ip: options.source_ip.map(|ip| ip.to_string()),
+        paused: options.is_paused.then_some(true),
         profile: options.profile.as_deref().map(write_profile),
         ..wire::SipOutboundTrunkInfo::default()
     }

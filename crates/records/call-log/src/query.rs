@@ -77,7 +77,7 @@ pub struct CallQuery<'a> {
     pub agent: &'a str,
     /// The gateway. Only a database has the calls of several, so [`CallLog`](crate::CallLog) ignores this.
     pub node: Option<u64>,
-    /// The id of the trunk.
+    /// The id of the trunk, or of one that the call has tried before.
     pub trunk: &'a str,
     /// The id of the dispatch rule.
     pub rule: &'a str,
@@ -195,6 +195,12 @@ impl CallQuery<'_> {
         let sip_call_id =
             (!self.hides_numbers || !call.details.is_number_hidden).then_some(call.sip_call_id);
         let trunk = call.verdict.and_then(|verdict| verdict.trunk.as_ref());
+        let tried = call
+            .details
+            .attempts
+            .iter()
+            .map(|attempt| attempt.trunk.as_ref());
+        let mut trunks = std::iter::once(trunk).chain(tried);
         let rule = call.verdict.and_then(|verdict| verdict.rule.as_ref());
         (self.states.is_empty() || self.states.contains(&call.state))
             && self
@@ -205,7 +211,7 @@ impl CallQuery<'_> {
             && self
                 .direction
                 .is_none_or(|direction| direction == call.direction)
-            && is(self.trunk, trunk.map(TrunkId::as_str))
+            && trunks.any(|trunk| is(self.trunk, trunk.map(TrunkId::as_str)))
             && is(self.rule, rule.map(DispatchRuleId::as_str))
             && is(self.room, Some(call.room))
             && is(self.sip_call_id, sip_call_id)

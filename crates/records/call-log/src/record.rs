@@ -156,6 +156,19 @@ impl CallRecord {
         self.verdict.as_ref()?.trunk.as_ref()
     }
 
+    /// The other trunks that the call has tried, each once. A route set only leaves a trunk that has failed the call.
+    #[must_use]
+    pub fn failed_trunks(&self) -> Vec<&TrunkId> {
+        let tried = self.details.attempts.iter();
+        let mut trunks: Vec<_> = tried
+            .filter_map(|attempt| attempt.trunk.as_ref())
+            .filter(|trunk| Some(*trunk) != self.trunk())
+            .collect();
+        // The attempts at the servers of one trunk follow each other.
+        trunks.dedup();
+        trunks
+    }
+
     /// The account of the phone that calls or is called.
     #[must_use]
     pub fn account(&self) -> Option<&AccountId> {

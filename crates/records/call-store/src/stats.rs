@@ -103,6 +103,15 @@ impl<'a> Group<'a> {
         }
     }
 
+    /// The group of a call's attempt at a trunk that has failed it.
+    pub(crate) fn of_failed_trunk(record: &'a CallRecord, trunk: &'a TrunkId) -> Self {
+        Self {
+            key: Some(trunk.as_str().into()),
+            trunk: Some(trunk.as_str().into()),
+            ..Self::of(Dimension::Trunk, record, "")
+        }
+    }
+
     pub(crate) fn into_owned(self) -> Group<'static> {
         let owned = |text: Cow<'_, str>| Cow::Owned(text.into_owned());
         Group {
@@ -146,6 +155,7 @@ enum Sum {
     SpeechCharacters,
     MovedCalls,
     LostCalls,
+    Failovers,
 }
 
 impl Sum {
@@ -161,7 +171,7 @@ impl Sum {
 }
 
 /// The names of the columns, in the order of [`Sum`]. Nodes exchange the sums in this order, so add new ones at the end.
-pub(crate) const SUM_COLUMNS: [&str; 29] = [
+pub(crate) const SUM_COLUMNS: [&str; 30] = [
     "attempts",
     "answered",
     "effective",
@@ -191,6 +201,7 @@ pub(crate) const SUM_COLUMNS: [&str; 29] = [
     "speech_characters",
     "moved_calls",
     "lost_calls",
+    "failovers",
 ];
 
 /// The sums over some ended calls. They are integers, so that a replaced record can be taken out exactly.
@@ -233,6 +244,23 @@ impl Sums {
         sums.set(Sum::TranscriptionMillis, speech.transcription_ms.into());
         sums.set(Sum::SpeechCharacters, speech.speech_characters.into());
         sums
+    }
+
+    /// The sums of an attempt that a call has left for its next trunk.
+    pub(crate) fn of_failover() -> Self {
+        let mut sums = Self::default();
+        sums.set(Sum::Attempts, 1);
+        sums.set(Sum::Failovers, 1);
+        sums.set_blame(Blame::Carrier, false);
+        sums
+    }
+
+    /// Takes the attempts that calls have left out of the sums in a row of a trunk, so that each call counts once.
+    pub fn remove_failovers(row: &mut wire::StatsRow) {
+        let failovers = row.sums.get(Sum::Failovers as usize).copied().unwrap_or(0);
+        for (sum, of_one) in row.sums.iter_mut().zip(Self::of_failover().0) {
+            *sum -= of_one * failovers;
+        }
     }
 
     fn set_blame(&mut self, blame: Blame, is_answered: bool) {
@@ -307,7 +335,7 @@ impl Sums {
         ratio(self.get(sum), self.get(count))
     }
 
-    /// The number of calls.
+    /// The number of calls. A trunk also counts those that have gone on to another trunk.
     #[must_use]
     pub fn attempts(&self) -> u64 {
         self.get(Sum::Attempts)

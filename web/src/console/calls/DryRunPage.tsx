@@ -12,6 +12,7 @@ import {Page, Table, type Column} from "../ui/layout";
 import {TimeField} from "../ui/TimeField";
 import {ExplanationView} from "./ExplanationView";
 import {explainInvite} from "./InviteView";
+import {PlanView} from "./PlanView";
 
 /** A form beside its result. With `isComplete`, as after a link from a call, it runs at once. */
 function DryRun({run, isComplete, children}: Parent & {run(): Promise<ComponentChild>; isComplete: boolean}) {
@@ -138,10 +139,11 @@ function PlacementView({found}: {found: Placement}) {
     <>
       <Alert
         tone={found.node_id ? "success" : "danger"}
-        title={found.node_id ? `Leaves from node ${found.node_id} in ${found.region}` : "No gateway is available"}
+        title={found.node_id ? `Leaves from node ${found.node_id} in ${found.region}` : "The call is refused"}
       >
         {text && <Prose text={text} />}
       </Alert>
+      <PlanView attempts={found.attempts} />
       {found.parts.length > 0 && <Table label="Parts of the call" columns={PART_COLUMNS} rows={found.parts} empty="" />}
       <Table label="Gateways" columns={PLACEMENT_COLUMNS} rows={found.considered} empty="No gateway is known." />
     </>
@@ -152,7 +154,8 @@ function Outbound() {
   const {country, region, trunk, to, from, forwarded_from} = route.value.parameters;
   const [is_withheld, setWithheld] = useState(false);
   const run = async () => {
-    const found = await admin("ExplainPlacement", {country: country?.toUpperCase(), region, trunk_id: trunk});
+    const call = {country: country?.toUpperCase(), region, trunk_id: trunk, to, from};
+    const found = await admin("ExplainPlacement", call);
     const invite = trunk && to && (await explainInvite({trunk_id: trunk, to, from, forwarded_from, is_withheld}));
     return (
       <>
@@ -164,9 +167,9 @@ function Outbound() {
   return (
     <DryRun run={run} isComplete={Boolean(country || trunk)}>
       <Field label="Destination country" placeholder="DE" maxLength={2} {...bindParameter("country")} />
-      <Field label="Outbound trunk" hint="Its id, in place of the country." {...bindParameter("trunk")} />
+      <Field label="Outbound trunk" hint="Its id, or that of a route set." {...bindParameter("trunk")} />
       <Field label="Preferred region" placeholder="None" {...bindParameter("region")} />
-      <Field label="Called number" hint="With a trunk, shows the parties of its INVITE." {...bindParameter("to")} />
+      <Field label="Called number" hint="For routes, limits and the INVITE." {...bindParameter("to")} />
       <Field label="Calling number" placeholder="The trunk's first" {...bindParameter("from")} />
       <Field label="Forwarded caller" placeholder="None" {...bindParameter("forwarded_from")} />
       <Checkbox label="Withhold the number" checked={is_withheld} onValue={setWithheld} />

@@ -5,6 +5,7 @@ import {Badge, Button, Card, Field, Form} from "../../shared/components";
 import {admin} from "../api/client";
 import type {RouteChoice, Settings} from "../api/messages";
 import {useAction} from "../api/query";
+import {PlanView} from "../calls/PlanView";
 import {Failure} from "../ui/feedback";
 import {Table, type Column} from "../ui/layout";
 import {TrunkLink} from "./ObjectLink";
@@ -63,6 +64,7 @@ export function TryNumber({id}: {id: string}) {
         {action.data && (
           <Table label="Choices" columns={columns} rows={action.data.choices} empty="No route matches this number." />
         )}
+        {action.data && <PlanView attempts={action.data.attempts} />}
       </div>
     </Card>
   );

@@ -185,7 +185,7 @@ export const ACCOUNT: Kind = {
     {group: "Access", name: "region", label: "Region", unset: "Any region"},
     {group: "Access", name: "disabled", label: "Disabled", type: "flag"},
     {group: "Outside calls", name: "outbound_trunk_id", label: "Outbound trunk", hint: "Its name or id."},
-    {group: "Outside calls", ...DESTINATIONS},
+    {group: "Outside calls", ...DESTINATIONS, hint: "Empty becomes the trunk's country. * allows all countries."},
     {
       group: "Outside calls",
       name: "emergency_numbers",
@@ -287,6 +287,7 @@ export const OUTBOUND_TRUNK: Kind = {
       },
     },
     {name: "destination_country", label: "Destination country", hint: "A code such as DE, which selects a route."},
+    {name: "paused", label: "Paused", type: "flag", hint: "The trunk gets no new calls. Running calls stay."},
     {name: "source_ip", label: "Source IP address", hint: "For a carrier that admits only one of your addresses."},
     INFO_TYPES,
     ...SECURITY,

@@ -4,19 +4,16 @@
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
-use tandem_catalog::ProjectCatalog;
+use tandem_api_calls::{DryRun, GATEWAY_HOST};
 use tandem_dispatch::parties::{OutboundCall, Parties};
-use tandem_dispatch::route_sets::{called_number, trunks_of};
 use tandem_model::{
     CallOrigin, DtmfMethod, Forwarded, ForwardingReason, OutboundTrunkSpec, PhoneNumber, TrunkId,
     international_prefix,
 };
+use tandem_outbound::plan::first_attempt;
 use tandem_wire::admin as wire;
 
 use super::ExplainService;
-
-/// Stands for the host of the gateway, which is only chosen when a call is placed.
-const GATEWAY_HOST: &str = "gateway.invalid";
 
 impl ExplainService {
     pub(crate) async fn explain_invite(
@@ -26,7 +23,7 @@ impl ExplainService {
     ) -> Outcome<wire::ExplainInviteResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        replace_route_set(&mut request, &catalog)?;
+        self.replace_route_set(context, &mut request)?;
         let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
         let Some(trunk) = id.and_then(|id| catalog.outbound_trunk(&id)) else {
             let id = &request.trunk_id;
@@ -39,29 +36,30 @@ impl ExplainService {
             response(parties, &trunk.spec),
         ))
     }
-}
 
-/// Turns a request for a route set into one for its preferred trunk. Any other request stays as it is.
-fn replace_route_set(
-    request: &mut wire::ExplainInviteRequest,
-    catalog: &ProjectCatalog,
-) -> Result<(), ApiError> {
-    let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
-    let Some(set) = id.and_then(|id| catalog.route_set(&id)) else {
-        return Ok(());
-    };
-    let called = called_number(catalog, set, &PhoneNumber::new(&request.to));
-    // The last argument counts calls, to share them among trunks by weight. It is fixed here, so that the same request
-    // gets the same response.
-    let trunks = trunks_of(catalog, set, &called, 0);
-    let trunk = trunks.first().ok_or_else(|| {
-        let id = &set.id;
-        let text = format!("to matches no prefix of route set {id}: add a route for it");
-        ApiError::new(Code::FailedPrecondition, text).with("field", "to")
-    })?;
-    request.trunk_id = trunk.id.to_string();
-    called.as_str().clone_into(&mut request.to);
-    Ok(())
+    /// Turns a request for a route set into one for the first trunk of its plan. Any other request stays as it is.
+    fn replace_route_set(
+        &self,
+        context: &Context,
+        request: &mut wire::ExplainInviteRequest,
+    ) -> Result<(), ApiError> {
+        let id = TrunkId::try_new(request.trunk_id.as_str()).ok();
+        let Some(id) = id.filter(|id| self.plane.catalog().route_set(id).is_some()) else {
+            return Ok(());
+        };
+        let run = DryRun {
+            trunk: Some(id),
+            to: &request.to,
+            from: &request.from,
+            ..DryRun::default()
+        };
+        let plan = self.calls.plan(context, run)?;
+        if let Some(dial) = first_attempt(&plan).map(|attempt| &attempt.request.dial) {
+            request.trunk_id = dial.trunk_id.iter().map(TrunkId::as_str).collect();
+            dial.number.as_str().clone_into(&mut request.to);
+        }
+        Ok(())
+    }
 }
 
 fn parties(

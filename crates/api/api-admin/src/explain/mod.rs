@@ -30,6 +30,7 @@ use tandem_api_base::commands::Commands;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::warnings::Warnings;
 use tandem_api_base::{ApiError, Handles};
+use tandem_api_calls::CallService;
 use tandem_api_calls::records::Records;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::Routing;
@@ -43,6 +44,7 @@ use crate::objects::draft::DraftPlanner;
 #[derive(Clone)]
 pub(crate) struct ExplainService {
     plane: ControlPlane,
+    calls: CallService,
     commands: Commands,
     forwarder: Forwarder,
     planner: DraftPlanner,
@@ -55,6 +57,7 @@ impl ExplainService {
     pub(crate) fn new(handles: &Handles, records: Records) -> Self {
         Self {
             plane: handles.plane.clone(),
+            calls: CallService::new(handles),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
             planner: DraftPlanner::new(handles),

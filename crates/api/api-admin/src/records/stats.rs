@@ -11,7 +11,7 @@ use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::context::Context;
 use tandem_api_base::projects::read_scope;
 use tandem_api_base::{ApiError, Handles, Outcome};
-use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats};
+use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers, Stats, Sums};
 use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Blame, ProjectId, ProjectScope};
@@ -195,7 +195,10 @@ fn add_lent_calls(
     let is_own = |row: &StatsRow| ProjectId::split(&row.key).0.is_default();
     by_trunk
         .retain(|row| is_own(row) || trunk_name(operator, ProjectId::split(&row.key).1).is_some());
-    total.extend(by_trunk.iter().filter(|row| !is_own(row)).cloned());
+    for mut row in by_trunk.iter().filter(|row| !is_own(row)).cloned() {
+        Sums::remove_failovers(&mut row);
+        total.push(row);
+    }
 }
 
 fn group(key: &str, rows: &[&StatsRow], period: Period) -> wire::CallStatsGroup {

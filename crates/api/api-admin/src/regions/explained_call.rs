@@ -4,141 +4,142 @@
 //! leave.
 
 use std::fmt::Display;
-use std::net::IpAddr;
 
+use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
+use tandem_api_calls::{CallService, DryRun, attempts_to_wire};
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::placement::{Placed, PlacementRequest, Unplaced, place_inbound};
 use tandem_dispatch::residency;
-use tandem_dispatch::route_sets::first_trunk;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
-    AgentDispatch, CallId, CountryCode, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
-    ReasonCode, Region, Residency, RuleDirection, TrunkId,
+    AgentDispatch, CallId, CountryCode, DispatchRule, DispatchRuleId, InboundTrunk, ReasonCode,
+    Region, Residency, RuleDirection, TrunkId,
 };
-use tandem_outbound::Outbound;
+use tandem_outbound::plan::{Attempt, first_attempt};
 use tandem_wire::admin as wire;
 
 /// A call that is only described, and never made.
 pub(super) struct ExplainedCall {
-    id: CallId,
-    is_inbound: bool,
-    outbound_trunk: Option<TrunkId>,
-    source_ip: Option<IpAddr>,
-    country: Option<CountryCode>,
-    /// The region that an outbound call prefers, or in which an inbound call arrives.
-    region: Option<Region>,
-    residency: Option<Residency>,
-    agent: Option<AgentDispatch>,
-}
-
-/// The trunk that a request names.
-enum NamedTrunk<'a> {
-    None,
-    Inbound(&'a InboundTrunk),
-    Outbound(&'a OutboundTrunk),
+    /// Its gateway, or its refusal.
+    pub(super) placed: Placed,
+    pub(super) residency: Residency,
+    pub(super) agent: Option<AgentDispatch>,
+    /// The plan of an outbound call.
+    pub(super) attempts: Vec<wire::PlannedAttempt>,
 }
 
 impl ExplainedCall {
-    /// Reads a request. Errors name the wrong field.
-    pub(super) fn read(
+    /// Reads a request, and places its call. Errors name the wrong field.
+    pub(super) fn new(
         request: &wire::ExplainPlacementRequest,
+        context: &Context,
         catalog: &ProjectCatalog,
+        nodes: &Nodes,
+        calls: &CallService,
     ) -> Result<Self, ApiError> {
-        let mut country = optional("country", &request.country, CountryCode::try_new)?;
-        let id = optional("call_id", &request.call_id, |id| CallId::try_new(id))?;
+        let country = optional("country", &request.country, CountryCode::try_new)?;
+        let project = catalog.project_id();
+        let id = optional("call_id", &request.call_id, |id| CallId::try_new(id))?
+            .filter(|id| id.project() == project)
+            .unwrap_or_else(|| CallId::from_random(rand::random()).in_project(project));
         let region = optional("region", &request.region, Region::try_new)?;
         let rule = rule(&request.rule_id, catalog)?;
-        let mut outbound_trunk = None;
-        let inbound_trunk = match trunk(&request.trunk_id, catalog)? {
-            NamedTrunk::None => None,
-            NamedTrunk::Inbound(trunk) => Some(trunk),
-            NamedTrunk::Outbound(_) if rule.is_some() => {
-                return Err(wrong(
-                    "rule_id",
-                    "the trunk is outbound: leave out the rule",
-                ));
-            }
-            NamedTrunk::Outbound(trunk) => {
-                country = country.or(trunk.spec.destination_country);
-                outbound_trunk = Some(trunk);
-                None
-            }
-        };
-        let is_inbound = inbound_trunk.is_some() || rule.is_some();
-        if is_inbound && country.is_some() {
+        let agent = agent(&request.agent_name, rule);
+        let trunk = trunk(&request.trunk_id, catalog)?;
+        let inbound = trunk.as_ref().and_then(|id| catalog.inbound_trunk(id));
+        if inbound.is_none() && rule.is_none() {
+            let run = DryRun {
+                call: Some(id),
+                trunk,
+                to: &request.to,
+                from: &request.from,
+                country,
+                region,
+            };
+            return Ok(Self::from_plan(&calls.plan(context, run)?, agent, catalog));
+        }
+        if trunk.is_some() && inbound.is_none() {
             return Err(wrong(
-                "country",
-                "the call is inbound: leave out the country",
+                "rule_id",
+                "the trunk is outbound: leave out the rule",
             ));
         }
+        for (field, text) in [
+            ("country", &request.country),
+            ("to", &request.to),
+            ("from", &request.from),
+        ] {
+            if !text.is_empty() {
+                return Err(wrong(
+                    field,
+                    format!("the call is inbound: leave out the {field}"),
+                ));
+            }
+        }
+        let inbound = inbound
+            .map(|trunk| &**trunk)
+            .or_else(|| only_trunk(rule?, catalog));
+        let Some(residency) = residency::of_inbound(inbound, rule) else {
+            let text = "the regions of the trunk and of the rule have none in common";
+            return Ok(Self::refused(ReasonCode::OutsideRegions, text));
+        };
+        let wanted = PlacementRequest {
+            trunk: None,
+            country: None,
+            region: region.as_ref(),
+            residency: &residency,
+            source_ip: None,
+            call: id.as_str(),
+        };
         Ok(Self {
-            id: id
-                .filter(|id| id.project() == catalog.project_id())
-                .unwrap_or_else(|| {
-                    CallId::from_random(rand::random()).in_project(catalog.project_id())
-                }),
-            is_inbound,
-            outbound_trunk: outbound_trunk.map(|trunk| trunk.id.clone()),
-            source_ip: outbound_trunk.and_then(|trunk| trunk.spec.source_ip()),
-            country,
-            region,
-            residency: if is_inbound {
-                residency::of_inbound(inbound_trunk.or_else(|| only_trunk(rule?, catalog)), rule)
-            } else {
-                residency::of_outbound(catalog, outbound_trunk.map(|trunk| &trunk.id), country)
-            },
-            agent: agent(&request.agent_name, rule),
+            placed: place_inbound(&wanted, &nodes.gateways(), &nodes.here()),
+            residency,
+            agent,
+            attempts: Vec::new(),
         })
     }
 
-    /// The regions that the call never leaves; `None` if its trunk and rule have none in common.
-    pub(super) fn residency(&self) -> Option<&Residency> {
-        self.residency.as_ref()
-    }
-
-    pub(super) fn agent(&self) -> Option<&AgentDispatch> {
-        self.agent.as_ref()
-    }
-
-    /// Chooses the call's gateway.
-    pub(super) fn place(&self, nodes: &Nodes, outbound: &Outbound) -> Placed {
-        if self.is_inbound && self.residency.is_none() {
-            let refusal = Unplaced {
-                reason: ReasonCode::OutsideRegions,
-                text: "the regions of the trunk and of the rule have none in common".to_owned(),
-            };
-            return Placed {
-                outcome: Err(refusal),
-                steps: Vec::new(),
-            };
-        }
-        let wanted = PlacementRequest {
-            trunk: self.outbound_trunk.as_ref(),
-            country: self.country,
-            region: self.region.as_ref(),
-            residency: &self.residency.clone().unwrap_or_default(),
-            source_ip: self.source_ip,
-            call: self.id.as_str(),
+    fn from_plan(plan: &[Attempt], agent: Option<AgentDispatch>, catalog: &ProjectCatalog) -> Self {
+        let Some(first) = first_attempt(plan) else {
+            return Self::refused(ReasonCode::NoOutboundTrunk, "the route set has no trunk");
         };
-        if self.is_inbound {
-            place_inbound(&wanted, &nodes.gateways(), &nodes.here())
-        } else {
-            outbound.explain_placement(&wanted)
+        let mut placed = first.placed.clone();
+        if let Some(obstacle) = &first.obstacle {
+            let refusal = obstacle.refusal();
+            placed.outcome = Err(Unplaced {
+                reason: refusal.reason,
+                text: refusal.text.clone(),
+            });
+        }
+        Self {
+            placed,
+            residency: first.request.residency.clone(),
+            agent,
+            attempts: attempts_to_wire(plan, catalog),
+        }
+    }
+
+    fn refused(reason: ReasonCode, text: &str) -> Self {
+        let text = text.to_owned();
+        Self {
+            placed: Placed {
+                outcome: Err(Unplaced { reason, text }),
+                steps: Vec::new(),
+            },
+            residency: Residency::ANYWHERE,
+            agent: None,
+            attempts: Vec::new(),
         }
     }
 }
 
-fn trunk<'a>(id: &str, catalog: &'a ProjectCatalog) -> Result<NamedTrunk<'a>, ApiError> {
-    let Some(id) = optional("trunk_id", id, |id| TrunkId::try_new(id))? else {
-        return Ok(NamedTrunk::None);
-    };
-    if let Some(trunk) = catalog.inbound_trunk(&id) {
-        return Ok(NamedTrunk::Inbound(trunk));
-    }
-    match first_trunk(catalog, &id) {
-        Some(trunk) => Ok(NamedTrunk::Outbound(trunk)),
-        None => Err(unknown("trunk_id", id.as_str(), "a trunk")),
+fn trunk(id: &str, catalog: &ProjectCatalog) -> Result<Option<TrunkId>, ApiError> {
+    match optional("trunk_id", id, |id| TrunkId::try_new(id))? {
+        Some(id) if catalog.inbound_trunk(&id).is_none() && catalog.first_trunk(&id).is_none() => {
+            Err(unknown("trunk_id", id.as_str(), "a trunk"))
+        }
+        id => Ok(id),
     }
 }
 

@@ -15,13 +15,13 @@ use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
+use tandem_api_calls::CallService;
 use tandem_catalog::{Command, Event, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::parts::Part;
 use tandem_dispatch::placement::{GatewayState, Placed, Step};
 use tandem_membership::nodes::Nodes;
-use tandem_model::{CountryRoute, CountryRouteSpec, Destination, Region, Residency, RoutePolicy};
-use tandem_outbound::Outbound;
+use tandem_model::{CountryRoute, CountryRouteSpec, Destination, Region, RoutePolicy};
 use tandem_wire::admin as wire;
 
 use self::explained_call::ExplainedCall;
@@ -32,7 +32,7 @@ use self::surveyor::Surveyor;
 pub(crate) struct RegionService {
     plane: ControlPlane,
     nodes: Arc<Nodes>,
-    outbound: Arc<Outbound>,
+    calls: CallService,
     commands: Commands,
     surveyor: Surveyor,
 }
@@ -42,7 +42,7 @@ impl RegionService {
         Self {
             plane: handles.plane.clone(),
             nodes: handles.membership.nodes.clone(),
-            outbound: handles.outbound.clone(),
+            calls: CallService::new(handles),
             commands: handles.commands.clone(),
             surveyor: Surveyor::new(handles),
         }
@@ -123,17 +123,18 @@ impl RegionService {
     ) -> Outcome<wire::ExplainPlacementResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let call = ExplainedCall::read(&request, &catalog)?;
-        let Placed { outcome, steps } = call.place(&self.nodes, &self.outbound);
+        let call = ExplainedCall::new(&request, context, &catalog, &self.nodes, &self.calls)?;
+        let Placed { outcome, steps } = call.placed;
         let considered = steps.iter().flat_map(|step| self.considered(step));
         let mut message = wire::ExplainPlacementResponse {
             considered: considered.collect(),
             revision: catalog.revision().0,
-            residency: call.residency().map(Residency::names).unwrap_or_default(),
+            residency: call.residency.names(),
+            attempts: call.attempts,
             ..wire::ExplainPlacementResponse::default()
         };
-        let survey = self.surveyor.survey(call.agent());
-        let residency = call.residency().cloned().unwrap_or_default();
+        let survey = self.surveyor.survey(call.agent.as_ref());
+        let residency = call.residency;
         let explained =
             outcome.and_then(|gateway| Ok((survey.parts(&gateway, &residency)?, gateway)));
         match explained {

@@ -8,9 +8,7 @@ use std::collections::HashSet;
 use tandem_api_base::ApiError;
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::route_sets::{called_number, matched_form, route_of};
-use tandem_model::{
-    DialledNumber, OutboundTrunk, PhoneNumber, PrefixRoute, RouteSet, RouteTarget, TrunkId,
-};
+use tandem_model::{PhoneNumber, PrefixRoute, RouteSet, RouteTarget, TrunkId};
 use tandem_wire::admin as wire;
 
 use super::from_wire::wrong;
@@ -87,24 +85,10 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Why a call to the number cannot use this target; `None` if it can.
+    /// Why a call to the number cannot use a nested set. The obstacles of trunks are in the call's plan.
     fn obstacle(&self, id: &TrunkId) -> Option<String> {
-        match self.catalog.route_set(id) {
-            Some(set) if self.route_in(set).is_none() => {
-                Some("the set has no route for this number".to_owned())
-            }
-            Some(_) => None,
-            None => self.refusal_by(self.catalog.outbound_trunk(id)?),
-        }
-    }
-
-    /// The reason code with which the trunk's `allowed_destinations` refuse the number.
-    fn refusal_by(&self, trunk: &OutboundTrunk) -> Option<String> {
-        let options = trunk.spec.options.as_deref();
-        let allowed = options.map(|options| options.limits.destinations.clone());
-        let dialled = DialledNumber::new(self.number.as_str(), trunk.spec.home_country());
-        let reason = allowed.unwrap_or_default().check(&dialled).err()?;
-        Some(reason.code().to_owned())
+        let lacks_route = self.route_in(self.catalog.route_set(id)?).is_none();
+        lacks_route.then(|| "the set has no route for this number".to_owned())
     }
 }
 

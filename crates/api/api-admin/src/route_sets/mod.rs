@@ -11,6 +11,7 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::context::Context;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
+use tandem_api_calls::{CallService, DryRun, attempts_to_wire};
 use tandem_catalog::{Command, Event, ProjectCatalog, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_model::RouteSet;
@@ -20,6 +21,7 @@ use tandem_wire::admin as wire;
 #[derive(Clone)]
 pub(crate) struct RouteSetService {
     plane: ControlPlane,
+    calls: CallService,
     commands: Commands,
 }
 
@@ -27,6 +29,7 @@ impl RouteSetService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
+            calls: CallService::new(handles),
             commands: handles.commands.clone(),
         }
     }
@@ -114,7 +117,7 @@ impl RouteSetService {
         Ok(Answer::at(receipt.revision, message))
     }
 
-    /// Dry run: lists the trunks that a call to a number may try.
+    /// Dry run: lists the targets that a set has for a number, and the plan of a call to it.
     pub(crate) async fn explain_route_set(
         &self,
         context: &Context,
@@ -123,8 +126,26 @@ impl RouteSetService {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
         let set = find(&catalog, &request.route_set_id)?;
+        let mut choices = explain::choices(&catalog, set, &request.to)?;
+        let run = DryRun {
+            trunk: Some(set.id.clone()),
+            to: &request.to,
+            ..DryRun::default()
+        };
+        let plan = match self.calls.plan(context, run) {
+            // The choices show that no route matches.
+            Err(error) if error.code == Code::FailedPrecondition => Vec::new(),
+            plan => plan?,
+        };
+        let attempts = attempts_to_wire(&plan, &catalog);
+        for choice in &mut choices {
+            if let Some(attempt) = attempts.iter().find(|one| one.trunk_id == choice.trunk_id) {
+                choice.obstacle.clone_from(&attempt.reason);
+            }
+        }
         let message = wire::ExplainRouteSetResponse {
-            choices: explain::choices(&catalog, set, &request.to)?,
+            choices,
+            attempts,
             revision: catalog.revision().0,
         };
         Ok(Answer::at(catalog.revision(), message))

@@ -3,6 +3,7 @@
 mod addresses;
 mod call_owner;
 mod dialtone;
+mod dry_run;
 mod move_participant;
 mod outbound_call;
 mod participants;
@@ -22,6 +23,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_outbound::{LocalGateway, Outbound, Ringer};
 use tandem_rooms::Cluster;
 
+pub use self::dry_run::{DryRun, GATEWAY_HOST, attempts_to_wire};
 pub use self::sip_failure::with_details;
 
 /// The methods that place, transfer and move calls.

@@ -19,7 +19,6 @@ use tandem_api_base::context::Context;
 use tandem_api_base::{Answer, ApiError, Code, Outcome};
 use tandem_catalog::{check_call, check_has_codec, check_inline_trunk, texts};
 use tandem_dispatch::placement::Unplaced;
-use tandem_dispatch::residency;
 use tandem_model::attribute::{self, Place};
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
@@ -80,21 +79,8 @@ impl CallService {
         let route = self.apply_route_set(&mut request)?;
         let (trunk_id, trunk) = self.trunk_of(&request)?;
         let mut placed = self.outbound_request(context, request, trunk_id, trunk, revision)?;
-        if route.is_some() {
-            // The gateway binds the call to the regions of the trunk that it is first sent over.
-            placed.residency = Residency::ANYWHERE;
-            placed.dial.route = route;
-        }
-        // The gateway refuses the call if the two have no region in common.
-        let residency = placed
-            .residency
-            .intersection(&self.plane.catalog().residency())
-            .unwrap_or(placed.residency);
-        let placed = OutboundRequest {
-            rule,
-            residency,
-            ..placed
-        };
+        placed.dial.route = route;
+        placed.rule = rule;
         self.check_identity_at_backend(&placed).await?;
         let mut message = wire::SipParticipantInfo {
             participant_identity: placed.participant.identity.to_string(),
@@ -218,9 +204,6 @@ impl CallService {
             play_dialtone: request.play_dialtone || request.play_ringtone,
         };
         let dialtone = wanted.choose(&called, trunk.home_country());
-        // Placement refuses a call whose routes have no region in common.
-        let country = trunk.destination_country;
-        let residency = residency::of_outbound(&self.plane.catalog(), trunk_id.as_ref(), country);
         Ok(OutboundRequest {
             correlation_id: None,
             other_parties: PartyNumbers::default(),
@@ -228,11 +211,13 @@ impl CallService {
             rule: None,
             owner: self.call_owner(&context.caller, request.headers.keys())?,
             region: preferred_region(&request),
-            residency: residency.unwrap_or_default(),
+            // The call's plan narrows it.
+            residency: Residency::ANYWHERE,
             limits: limits(context, &request)?,
             dial: Dial {
                 trunk_id,
                 route: None,
+                same_carrier: Vec::new(),
                 number: called,
                 own,
                 from_number: from_number(&request.sip_number, &trunk)?,
@@ -461,7 +446,7 @@ fn preferred_region(request: &wire::CreateSipParticipantRequest) -> Option<Regio
 }
 
 /// Reads a phone number or SIP user; `name` is LiveKit's name for the field.
-fn number(field: &'static str, name: &str, text: &str) -> Result<PhoneNumber, ApiError> {
+pub(super) fn number(field: &'static str, name: &str, text: &str) -> Result<PhoneNumber, ApiError> {
     let refused = |text: String| ApiError::invalid(text).with("field", field);
     if text.contains('@') {
         return Err(refused(format!(
@@ -505,7 +490,10 @@ fn call_id(context: &Context) -> CallId {
         .in_project(context.project())
 }
 
-fn from_number(wanted: &str, trunk: &OutboundTrunkSpec) -> Result<PhoneNumber, ApiError> {
+pub(super) fn from_number(
+    wanted: &str,
+    trunk: &OutboundTrunkSpec,
+) -> Result<PhoneNumber, ApiError> {
     if !wanted.is_empty() {
         let prefix = international_prefix(trunk.options.as_deref());
         return Ok(PhoneNumber::new(wanted).without_prefix(prefix));

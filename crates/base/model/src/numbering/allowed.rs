@@ -63,6 +63,12 @@ impl AllowedDestinations {
         entries.collect::<Result<_, _>>().map(Self)
     }
 
+    /// The list that allows only one country. Without a country it allows only extensions.
+    #[must_use]
+    pub fn from_country(country: Option<CountryCode>) -> Self {
+        Self([country.map_or(Entry::Extensions, Entry::Country)].into())
+    }
+
     /// The entries, as [`Self::try_new`] reads them.
     #[must_use]
     pub fn to_texts(&self) -> Vec<String> {

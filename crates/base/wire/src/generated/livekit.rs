@@ -3230,6 +3230,10 @@ pub struct SipOutboundTrunkInfo {
     /// address of a gateway. Empty lets each gateway use its own. Only trunks of the default project can have one.
     #[prost(string, optional, tag = "101")]
     pub source_ip: ::core::option::Option<::prost::alloc::string::String>,
+    /// Tandem's own: takes the trunk out for maintenance. Route sets skip it, a call that names it is refused, and running
+    /// calls stay.
+    #[prost(bool, optional, tag = "130")]
+    pub paused: ::core::option::Option<bool>,
     /// Tandem's own: replaces all profile. An update without it keeps them.
     #[prost(message, optional, tag = "80")]
     pub profile: ::core::option::Option<SipTrunkProfile>,
@@ -3359,6 +3363,8 @@ pub struct SipOutboundTrunkUpdate {
     pub max_queue_time: ::core::option::Option<crate::well_known::Duration>,
     #[prost(string, optional, tag = "101")]
     pub source_ip: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(bool, optional, tag = "130")]
+    pub paused: ::core::option::Option<bool>,
     /// Tandem's own: replaces all profile. An update without it keeps them.
     #[prost(message, optional, tag = "80")]
     pub profile: ::core::option::Option<SipTrunkProfile>,

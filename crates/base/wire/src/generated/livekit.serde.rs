@@ -18700,6 +18700,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.SIPOutboundTrunkInfo", len)?;
         if true {
             struct_ser.serialize_field("sip_trunk_id", &self.sip_trunk_id)?;
@@ -18770,6 +18773,9 @@ impl serde::Serialize for SipOutboundTrunkInfo {
         if let Some(v) = self.source_ip.as_ref() {
             struct_ser.serialize_field("source_ip", v)?;
         }
+        if let Some(v) = self.paused.as_ref() {
+            struct_ser.serialize_field("paused", v)?;
+        }
         if let Some(v) = self.profile.as_ref() {
             struct_ser.serialize_field("profile", v)?;
         }
@@ -18836,6 +18842,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             "maxQueueTime",
             "source_ip",
             "sourceIp",
+            "paused",
             "profile",
             "refer_trunk_id",
             "referTrunkId",
@@ -18873,6 +18880,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
             Registration,
             MaxQueueTime,
             SourceIp,
+            Paused,
             Profile,
             ReferTrunkId,
             AdvertisedHost,
@@ -18924,6 +18932,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
                             "sourceIp" | "source_ip" => Ok(GeneratedField::SourceIp),
+                            "paused" => Ok(GeneratedField::Paused),
                             "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
@@ -18972,6 +18981,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
                 let mut source_ip__ = None;
+                let mut paused__ = None;
                 let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
@@ -19124,6 +19134,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                             }
                             source_ip__ = map_.next_value()?;
                         }
+                        GeneratedField::Paused => {
+                            if paused__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("paused"));
+                            }
+                            paused__ = map_.next_value()?;
+                        }
                         GeneratedField::Profile => {
                             if profile__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("profile"));
@@ -19189,6 +19205,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkInfo {
                     registration: registration__,
                     max_queue_time: max_queue_time__,
                     source_ip: source_ip__,
+                    paused: paused__,
                     profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,
@@ -19209,6 +19226,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -19318,6 +19338,9 @@ impl serde::Serialize for SipOutboundTrunkUpdate {
         if let Some(v) = self.source_ip.as_ref() {
             struct_ser.serialize_field("source_ip", v)?;
         }
+        if let Some(v) = self.paused.as_ref() {
+            struct_ser.serialize_field("paused", v)?;
+        }
         if let Some(v) = self.profile.as_ref() {
             struct_ser.serialize_field("profile", v)?;
         }
@@ -19371,6 +19394,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             "maxQueueTime",
             "source_ip",
             "sourceIp",
+            "paused",
             "profile",
             "refer_trunk_id",
             "referTrunkId",
@@ -19401,6 +19425,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
             Registration,
             MaxQueueTime,
             SourceIp,
+            Paused,
             Profile,
             ReferTrunkId,
             AdvertisedHost,
@@ -19445,6 +19470,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             "registration" => Ok(GeneratedField::Registration),
                             "maxQueueTime" | "max_queue_time" => Ok(GeneratedField::MaxQueueTime),
                             "sourceIp" | "source_ip" => Ok(GeneratedField::SourceIp),
+                            "paused" => Ok(GeneratedField::Paused),
                             "profile" => Ok(GeneratedField::Profile),
                             "referTrunkId" | "refer_trunk_id" => Ok(GeneratedField::ReferTrunkId),
                             "advertisedHost" | "advertised_host" => Ok(GeneratedField::AdvertisedHost),
@@ -19486,6 +19512,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                 let mut registration__ = None;
                 let mut max_queue_time__ = None;
                 let mut source_ip__ = None;
+                let mut paused__ = None;
                 let mut profile__ = None;
                 let mut refer_trunk_id__ = None;
                 let mut advertised_host__ = None;
@@ -19590,6 +19617,12 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                             }
                             source_ip__ = map_.next_value()?;
                         }
+                        GeneratedField::Paused => {
+                            if paused__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("paused"));
+                            }
+                            paused__ = map_.next_value()?;
+                        }
                         GeneratedField::Profile => {
                             if profile__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("profile"));
@@ -19648,6 +19681,7 @@ impl<'de> serde::Deserialize<'de> for SipOutboundTrunkUpdate {
                     registration: registration__,
                     max_queue_time: max_queue_time__,
                     source_ip: source_ip__,
+                    paused: paused__,
                     profile: profile__,
                     refer_trunk_id: refer_trunk_id__,
                     advertised_host: advertised_host__,

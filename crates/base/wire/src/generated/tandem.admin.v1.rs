@@ -420,6 +420,37 @@ pub struct ExplainRouteSetResponse {
     pub choices: ::prost::alloc::vec::Vec<RouteChoice>,
     #[prost(uint64, tag = "2")]
     pub revision: u64,
+    /// The plan that the next call of this API key at this node would carry out.
+    #[prost(message, repeated, tag = "3")]
+    pub attempts: ::prost::alloc::vec::Vec<PlannedAttempt>,
+}
+/// The try of one trunk, in the plan of an outbound call. A call makes those without a `reason`, in their order.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PlannedAttempt {
+    /// Empty if the request names no trunk.
+    #[prost(string, tag = "1")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The called number, as the trunk writes it in its INVITE.
+    #[prost(string, tag = "3")]
+    pub number: ::prost::alloc::string::String,
+    /// The gateway and its region. Absent if none is available.
+    #[prost(uint64, optional, tag = "4")]
+    pub node_id: ::core::option::Option<u64>,
+    #[prost(string, tag = "5")]
+    pub region: ::prost::alloc::string::String,
+    /// The regions that the call never leaves. Empty for all.
+    #[prost(string, repeated, tag = "6")]
+    pub residency: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Why the trunk comes after those that are less preferred, such as "failing". Empty if it does not.
+    #[prost(string, tag = "7")]
+    pub drawback: ::prost::alloc::string::String,
+    /// The reason code for which the attempt is left out. Empty if it is not.
+    #[prost(string, tag = "8")]
+    pub reason: ::prost::alloc::string::String,
+    #[prost(string, tag = "9")]
+    pub text: ::prost::alloc::string::String,
 }
 /// A target that a call may try.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -445,7 +476,7 @@ pub struct RouteChoice {
     /// 0 for the targets of the requested set, 1 for those of a set that it names, and so on.
     #[prost(uint32, tag = "8")]
     pub depth: u32,
-    /// Why every call to this number skips the target. Empty if the configuration allows the call.
+    /// Why a call to this number would skip the target now: for a trunk, the `reason` of its attempt. Empty if it would not.
     #[prost(string, tag = "9")]
     pub obstacle: ::prost::alloc::string::String,
 }
@@ -3684,7 +3715,8 @@ pub struct ExplainPlacementRequest {
     /// The region that the request prefers, or in which an inbound call arrives. Empty for none.
     #[prost(string, tag = "3")]
     pub region: ::prost::alloc::string::String,
-    /// The id of a trunk. An outbound trunk gives the country, unless that is set. An inbound trunk makes the call inbound.
+    /// The id of a trunk or route set. An outbound trunk gives the country, unless that is set. An inbound trunk makes the
+    /// call inbound.
     #[prost(string, tag = "4")]
     pub trunk_id: ::prost::alloc::string::String,
     /// The id of a dispatch rule, which makes the call inbound.
@@ -3693,15 +3725,21 @@ pub struct ExplainPlacementRequest {
     /// The name of the call's agent. Empty for the first agent of the rule, or else for any worker.
     #[prost(string, tag = "6")]
     pub agent_name: ::prost::alloc::string::String,
+    /// The called number of an outbound call. Without it, no destination is checked, and a set offers all its trunks.
+    #[prost(string, tag = "7")]
+    pub to: ::prost::alloc::string::String,
+    /// The calling number of an outbound call. Empty for one of the trunk.
+    #[prost(string, tag = "8")]
+    pub from: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExplainPlacementResponse {
-    /// The gateway. Absent if none is available.
+    /// The gateway. Absent if the call would be refused.
     #[prost(uint64, optional, tag = "1")]
     pub node_id: ::core::option::Option<u64>,
     #[prost(string, tag = "2")]
     pub region: ::prost::alloc::string::String,
-    /// The reason code if no gateway is available.
+    /// The reason code if the call would be refused.
     #[prost(string, tag = "3")]
     pub reason: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
@@ -3720,6 +3758,10 @@ pub struct ExplainPlacementResponse {
     /// Where each part of the call would be. Empty if the call would be refused.
     #[prost(message, repeated, tag = "9")]
     pub parts: ::prost::alloc::vec::Vec<CallPart>,
+    /// The plan that the next outbound call of this API key at this node would carry out. The other fields are about its
+    /// first attempt.
+    #[prost(message, repeated, tag = "10")]
+    pub attempts: ::prost::alloc::vec::Vec<PlannedAttempt>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CallPart {
@@ -3739,7 +3781,7 @@ pub struct PlacementStep {
     #[prost(string, tag = "1")]
     pub region: ::prost::alloc::string::String,
     /// Why the region was considered: "preferred by the request", "entry", "default entry", "fall-back to the default
-    /// entry", "no entry restricts it" or "the carrier chooses".
+    /// entry", "fall-back to the nearest region", "no entry restricts it" or "the carrier chooses".
     #[prost(string, tag = "2")]
     pub why: ::prost::alloc::string::String,
     /// Absent if no gateway is known.

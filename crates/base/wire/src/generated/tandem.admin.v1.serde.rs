@@ -11911,6 +11911,12 @@ impl serde::Serialize for ExplainPlacementRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainPlacementRequest", len)?;
         if true {
             struct_ser.serialize_field("country", &self.country)?;
@@ -11929,6 +11935,12 @@ impl serde::Serialize for ExplainPlacementRequest {
         }
         if true {
             struct_ser.serialize_field("agent_name", &self.agent_name)?;
+        }
+        if true {
+            struct_ser.serialize_field("to", &self.to)?;
+        }
+        if true {
+            struct_ser.serialize_field("from", &self.from)?;
         }
         struct_ser.end()
     }
@@ -11950,6 +11962,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
             "ruleId",
             "agent_name",
             "agentName",
+            "to",
+            "from",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -11960,6 +11974,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
             TrunkId,
             RuleId,
             AgentName,
+            To,
+            From,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -11988,6 +12004,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                             "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
                             "ruleId" | "rule_id" => Ok(GeneratedField::RuleId),
                             "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
+                            "to" => Ok(GeneratedField::To),
+                            "from" => Ok(GeneratedField::From),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -12013,6 +12031,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                 let mut trunk_id__ = None;
                 let mut rule_id__ = None;
                 let mut agent_name__ = None;
+                let mut to__ = None;
+                let mut from__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Country => {
@@ -12051,6 +12071,18 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                             }
                             agent_name__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::To => {
+                            if to__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("to"));
+                            }
+                            to__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::From => {
+                            if from__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("from"));
+                            }
+                            from__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -12063,6 +12095,8 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementRequest {
                     trunk_id: trunk_id__.unwrap_or_default(),
                     rule_id: rule_id__.unwrap_or_default(),
                     agent_name: agent_name__.unwrap_or_default(),
+                    to: to__.unwrap_or_default(),
+                    from: from__.unwrap_or_default(),
                 })
             }
         }
@@ -12077,6 +12111,9 @@ impl serde::Serialize for ExplainPlacementResponse {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -12136,6 +12173,9 @@ impl serde::Serialize for ExplainPlacementResponse {
         if true {
             struct_ser.serialize_field("parts", &self.parts)?;
         }
+        if true {
+            struct_ser.serialize_field("attempts", &self.attempts)?;
+        }
         struct_ser.end()
     }
 }
@@ -12156,6 +12196,7 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
             "revision",
             "residency",
             "parts",
+            "attempts",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -12169,6 +12210,7 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
             Revision,
             Residency,
             Parts,
+            Attempts,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -12200,6 +12242,7 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                             "revision" => Ok(GeneratedField::Revision),
                             "residency" => Ok(GeneratedField::Residency),
                             "parts" => Ok(GeneratedField::Parts),
+                            "attempts" => Ok(GeneratedField::Attempts),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -12228,6 +12271,7 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                 let mut revision__ = None;
                 let mut residency__ = None;
                 let mut parts__ = None;
+                let mut attempts__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::NodeId => {
@@ -12288,6 +12332,12 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                             }
                             parts__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Attempts => {
+                            if attempts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attempts"));
+                            }
+                            attempts__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -12303,6 +12353,7 @@ impl<'de> serde::Deserialize<'de> for ExplainPlacementResponse {
                     revision: revision__.unwrap_or_default(),
                     residency: residency__.unwrap_or_default(),
                     parts: parts__.unwrap_or_default(),
+                    attempts: attempts__.unwrap_or_default(),
                 })
             }
         }
@@ -13239,6 +13290,9 @@ impl serde::Serialize for ExplainRouteSetResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainRouteSetResponse", len)?;
         if true {
             struct_ser.serialize_field("choices", &self.choices)?;
@@ -13247,6 +13301,9 @@ impl serde::Serialize for ExplainRouteSetResponse {
             #[allow(clippy::needless_borrow)]
             #[allow(clippy::needless_borrows_for_generic_args)]
             struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("attempts", &self.attempts)?;
         }
         struct_ser.end()
     }
@@ -13260,12 +13317,14 @@ impl<'de> serde::Deserialize<'de> for ExplainRouteSetResponse {
         const FIELDS: &[&str] = &[
             "choices",
             "revision",
+            "attempts",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Choices,
             Revision,
+            Attempts,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -13290,6 +13349,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRouteSetResponse {
                         match value {
                             "choices" => Ok(GeneratedField::Choices),
                             "revision" => Ok(GeneratedField::Revision),
+                            "attempts" => Ok(GeneratedField::Attempts),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -13311,6 +13371,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRouteSetResponse {
             {
                 let mut choices__ = None;
                 let mut revision__ = None;
+                let mut attempts__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Choices => {
@@ -13327,6 +13388,12 @@ impl<'de> serde::Deserialize<'de> for ExplainRouteSetResponse {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::Attempts => {
+                            if attempts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attempts"));
+                            }
+                            attempts__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -13335,6 +13402,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRouteSetResponse {
                 Ok(ExplainRouteSetResponse {
                     choices: choices__.unwrap_or_default(),
                     revision: revision__.unwrap_or_default(),
+                    attempts: attempts__.unwrap_or_default(),
                 })
             }
         }
@@ -26887,6 +26955,243 @@ impl<'de> serde::Deserialize<'de> for PlacementStep {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.PlacementStep", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for PlannedAttempt {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PlannedAttempt", len)?;
+        if true {
+            struct_ser.serialize_field("trunk_id", &self.trunk_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        if true {
+            struct_ser.serialize_field("number", &self.number)?;
+        }
+        if let Some(v) = self.node_id.as_ref() {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("node_id", ToString::to_string(&v).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
+        if true {
+            struct_ser.serialize_field("residency", &self.residency)?;
+        }
+        if true {
+            struct_ser.serialize_field("drawback", &self.drawback)?;
+        }
+        if true {
+            struct_ser.serialize_field("reason", &self.reason)?;
+        }
+        if true {
+            struct_ser.serialize_field("text", &self.text)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for PlannedAttempt {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "trunk_id",
+            "trunkId",
+            "name",
+            "number",
+            "node_id",
+            "nodeId",
+            "region",
+            "residency",
+            "drawback",
+            "reason",
+            "text",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            TrunkId,
+            Name,
+            Number,
+            NodeId,
+            Region,
+            Residency,
+            Drawback,
+            Reason,
+            Text,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
+                            "name" => Ok(GeneratedField::Name),
+                            "number" => Ok(GeneratedField::Number),
+                            "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
+                            "region" => Ok(GeneratedField::Region),
+                            "residency" => Ok(GeneratedField::Residency),
+                            "drawback" => Ok(GeneratedField::Drawback),
+                            "reason" => Ok(GeneratedField::Reason),
+                            "text" => Ok(GeneratedField::Text),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = PlannedAttempt;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.PlannedAttempt")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<PlannedAttempt, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut trunk_id__ = None;
+                let mut name__ = None;
+                let mut number__ = None;
+                let mut node_id__ = None;
+                let mut region__ = None;
+                let mut residency__ = None;
+                let mut drawback__ = None;
+                let mut reason__ = None;
+                let mut text__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::TrunkId => {
+                            if trunk_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("trunkId"));
+                            }
+                            trunk_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Number => {
+                            if number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("number"));
+                            }
+                            number__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NodeId => {
+                            if node_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nodeId"));
+                            }
+                            node_id__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Residency => {
+                            if residency__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("residency"));
+                            }
+                            residency__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Drawback => {
+                            if drawback__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("drawback"));
+                            }
+                            drawback__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Reason => {
+                            if reason__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("reason"));
+                            }
+                            reason__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Text => {
+                            if text__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("text"));
+                            }
+                            text__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(PlannedAttempt {
+                    trunk_id: trunk_id__.unwrap_or_default(),
+                    name: name__.unwrap_or_default(),
+                    number: number__.unwrap_or_default(),
+                    node_id: node_id__,
+                    region: region__.unwrap_or_default(),
+                    residency: residency__.unwrap_or_default(),
+                    drawback: drawback__.unwrap_or_default(),
+                    reason: reason__.unwrap_or_default(),
+                    text: text__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.PlannedAttempt", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for PolicyExpectation {

@@ -546,6 +546,12 @@ pub struct PlaceRequest {
     /// The header fields that the call inherits from the one that has led to it.
     #[prost(message, repeated, tag = "140")]
     pub inherited_fields: ::prost::alloc::vec::Vec<InheritedField>,
+    /// The stored trunks to the host that the request has chosen, whose limits apply too.
+    #[prost(string, repeated, tag = "150")]
+    pub same_carrier_trunk_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The inbound trunk of the PBX that makes an emergency call. Empty for other calls.
+    #[prost(string, tag = "151")]
+    pub pbx_trunk_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct InheritedField {
@@ -555,7 +561,7 @@ pub struct InheritedField {
     pub value: ::prost::alloc::string::String,
 }
 /// The trunks that a route set offers for one call.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TrunkRoute {
     #[prost(string, tag = "1")]
     pub route_set_id: ::prost::alloc::string::String,
@@ -575,6 +581,42 @@ pub struct TrunkRoute {
     pub failover_statuses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(bool, tag = "7")]
     pub failover_after_early_media: bool,
+    /// Set if another gateway has passed the call on.
+    #[prost(message, optional, tag = "8")]
+    pub earlier: ::core::option::Option<EarlierAttempts>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct EarlierAttempts {
+    #[prost(message, repeated, tag = "1")]
+    pub attempts: ::prost::alloc::vec::Vec<EarlierAttempt>,
+    /// Absent if no INVITE was sent.
+    #[prost(message, optional, tag = "2")]
+    pub invite: ::core::option::Option<EarlierInvite>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EarlierAttempt {
+    #[prost(uint64, tag = "1")]
+    pub started_unix_nanos: u64,
+    #[prost(string, tag = "2")]
+    pub trunk_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub target: ::prost::alloc::string::String,
+    #[prost(uint32, optional, tag = "4")]
+    pub status: ::core::option::Option<u32>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EarlierInvite {
+    /// The start in the call's record.
+    #[prost(uint64, tag = "1")]
+    pub started_unix_nanos: u64,
+    /// The time since then.
+    #[prost(uint64, tag = "2")]
+    pub elapsed_ms: u64,
+    #[prost(string, tag = "3")]
+    pub sip_call_id: ::prost::alloc::string::String,
+    /// The last CSeq number.
+    #[prost(uint32, tag = "4")]
+    pub sequence: u32,
 }
 /// The call that a fallback, a Dial or a transfer passes on.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -18,7 +18,9 @@ use tandem_sip_proto::locate::Destination;
 
 pub use self::carriers::OperatorCarriers;
 pub use self::identities::AssertedNumbers;
-pub use self::servers::{destination_at, first_hops, host_and_port, socket_address};
+pub use self::servers::{
+    carrier_key, destination_at, first_hops, host_and_port, servers, socket_address,
+};
 use self::servers::{is_same_server, may_use};
 
 /// Why a project must not send a request. The texts name no other project.

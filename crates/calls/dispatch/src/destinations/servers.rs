@@ -19,7 +19,7 @@ pub fn first_hops(trunk: &OutboundTrunkSpec) -> impl Iterator<Item = Destination
 }
 
 /// The outbound proxy, address, registrar and first Route of a trunk.
-pub(super) fn servers(trunk: &OutboundTrunkSpec) -> impl Iterator<Item = Destination> {
+pub fn servers(trunk: &OutboundTrunkSpec) -> impl Iterator<Item = Destination> {
     let route = trunk.custom_route().and_then(|value| {
         let first = NameAddr::list(value.as_bytes()).next()?.ok()?;
         Destination::of_uri(first.uri().raw()).ok()
@@ -86,7 +86,8 @@ pub(super) fn is_same_server(one: &Destination, other: &Destination) -> bool {
 
 /// Equal for all ports of a host, because a carrier listens on several. Only the servers on the node's own host differ by
 /// their ports.
-pub(super) fn carrier_key(address: SocketAddr) -> SocketAddr {
+#[must_use]
+pub fn carrier_key(address: SocketAddr) -> SocketAddr {
     let ip = address.ip().to_canonical();
     SocketAddr::new(ip, if is_localhost(ip) { address.port() } else { 0 })
 }

@@ -43,7 +43,7 @@ fn forwarding(policy: &RoutingPolicy) -> Option<String> {
             quoted(number.as_str())
         )),
         Fallback::Dialled(trunk) => Some(format!(
-            " Trunk {trunk} calls the dialled number, if its limits allow it."
+            " Trunk {trunk} calls the dialled number, if its limits allow it or it is an emergency number."
         )),
         Fallback::Agent(_) | Fallback::Room(_) | Fallback::Rule(_) => None,
     }

@@ -1,13 +1,14 @@
 //! Outbound calls leave only from gateways that the country routes allow.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
 use tandem_catalog::{Event, ProjectCatalog};
 use tandem_dispatch::placement::{
     DecidingNode, GatewayState, GatewayView, Load, Outcome, Placed, PlacementReason,
-    PlacementRequest, place, place_inbound,
+    PlacementRequest, place_inbound,
 };
 use tandem_model::{
     CountryCode, CountryRoute, CountryRouteSpec, Destination, ReasonCode, Region, Residency,
@@ -77,6 +78,17 @@ fn to(text: &str) -> PlacementRequest<'_> {
     }
 }
 
+/// Gateways with higher numbers are nearer.
+fn place(
+    table: &ProjectCatalog,
+    request: &PlacementRequest<'_>,
+    gateways: &[GatewayView],
+    here: &DecidingNode,
+) -> Placed {
+    let round_trip = |node| Duration::from_millis(100 - node);
+    tandem_dispatch::placement::place(table, request, gateways, here, round_trip)
+}
+
 fn chosen(placed: &Placed) -> (u64, PlacementReason) {
     let placement = placed.outcome.as_ref().expect("a gateway");
     (placement.node, placement.reason)
@@ -122,6 +134,25 @@ fn first_region_with_free_gateway_wins() {
 }
 
 #[test]
+fn route_without_a_default_falls_back_to_the_nearest_region() {
+    let table = table(&[("DE", &["eu"], FallBack), ("FR", &["eu"], NeverLeave)]);
+    let mut gateways = [(1, "eu"), (2, "us"), (4, "uk"), (3, "ap")]
+        .map(|(node, region)| gateway(node, region, ready(0)));
+    let mut order = Vec::new();
+    for lost in 0..gateways.len() {
+        order.push(chosen(&place(&table, &to("DE"), &gateways, &here())));
+        gateways[lost].state = GatewayState::Away;
+        let bound = place(&table, &to("FR"), &gateways, &here()).outcome;
+        assert_eq!(bound.expect_err("bound").reason, ReasonCode::GatewaysAway);
+    }
+    use PlacementReason::{Entry, Nearest};
+    assert_eq!(
+        order,
+        [(1, Entry), (2, Nearest), (4, Nearest), (3, Nearest)]
+    );
+}
+
+#[test]
 fn inherited_regions_narrow_the_route() {
     let table = table(&[("FR", &["us", "eu"], FallBack), ("JP", &["us"], FallBack)]);
     let gateways = [gateway(1, "eu", ready(0)), gateway(2, "us", ready(0))];
@@ -163,7 +194,7 @@ fn inbound_call_is_refused_outside_its_regions() {
 
 #[test]
 fn refusal_reason_is_the_most_temporary() {
-    let table = table(&[("DE", &["eu"], FallBack)]);
+    let table = table(&[("DE", &["eu"], NeverLeave)]);
     let refused = |states: &[GatewayState]| {
         let gateways: Vec<_> = (1..)
             .zip(states)
@@ -369,6 +400,7 @@ proptest! {
         let own = wanted.country.and_then(|one| table.country_route(Destination::Country(one)));
         let default = table.country_route(Destination::Default);
         let allowed: Option<Vec<&Region>> = match (own, default) {
+            (Some(own), None) if own.spec.policy == FallBack => None,
             (Some(own), default) => {
                 let behind = default.filter(|_| own.spec.policy == FallBack);
                 let behind = behind.into_iter().flat_map(|entry| &entry.spec.regions);

@@ -532,7 +532,7 @@ fn own_country_route_only_narrows_that_of_a_lent_trunk() {
             ann,
             route("JP", "eu,us", FallBack),
             "JP",
-            "us",
+            "ap,us",
             Some("ap, us"),
         ),
         (

@@ -6,6 +6,7 @@ use tandem_model::{
     PhoneNumber, Residency, RingPolicy, StreamSpec, TrunkOptions, VoicePolicy, WaitPolicy,
     attribute,
 };
+use tandem_outbound::toll::{OperatorCarrier, TollPolicy};
 use tandem_registrar_io::phones::{DialogRole, DialogState};
 use tandem_sip_proto::Flow;
 use tandem_telemetry::spans;
@@ -20,8 +21,6 @@ use crate::sip::header_filter::HeaderFilter;
 use crate::sip::headers;
 use crate::sip::offer::{inbound_media, outbound_media};
 use crate::slot::Slot;
-use crate::toll::operator_carrier::OperatorCarrier;
-use crate::toll::policy::TollPolicy;
 
 /// A read-only view of a call: its parties, its peer's flow, and the settings that apply to it.
 ///

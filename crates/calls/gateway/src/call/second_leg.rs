@@ -6,9 +6,8 @@
 
 use tandem_call_log::CallRecord;
 use tandem_catalog::ProjectCatalog;
-use tandem_model::{Attributes, Dialtone, InheritedFields, ReasonCode, RoomName, combine_fields};
-use tandem_outbound::{Dial, Inheritance, OutboundLimits, OutboundParticipant, OutboundRequest};
-use tandem_usage::CallOwner;
+use tandem_model::{Dialtone, InheritedFields, ReasonCode, RoomName, combine_fields};
+use tandem_outbound::{Dial, Inheritance, OutboundRequest};
 
 use super::Side;
 use super::node::LocalNode;
@@ -35,45 +34,25 @@ pub(super) fn request(
     node: LocalNode<'_>,
 ) -> OutboundRequest {
     let plane = &node.services.plane;
-    let number = dial.number.as_str();
-    let identity = if hides_number {
+    let id = node.new_call_id(first.id.project());
+    let mut request = OutboundRequest::new(id, dial, room, plane.revision());
+    let participant = &mut request.participant;
+    if hides_number {
         let key = plane.vault().pseudonym_key();
-        format!("sip_{}", key.callee_pseudonym(number))
-    } else {
-        format!("sip_{number}")
-    };
+        let pseudonym = key.callee_pseudonym(request.dial.number.as_str());
+        participant.identity = format!("sip_{pseudonym}").into();
+    }
+    participant.hide_phone_number = hides_number;
+    participant.dialtone = Some(Dialtone::Etsi);
     OutboundRequest {
-        call: node.new_call_id(first.id.project()),
-        rule: None,
-        owner: CallOwner::default(),
-        participant: OutboundParticipant {
-            room,
-            identity: identity.into(),
-            name: "".into(),
-            metadata: "".into(),
-            attributes: Attributes::new(),
-            hide_phone_number: hides_number,
-            dialtone: Some(Dialtone::Etsi),
-            krisp_enabled: false,
-            caller_codec: None,
-            may_replace: false,
-        },
-        dial,
-        region: None,
         residency: first.residency(),
-        limits: OutboundLimits::default(),
-        wait_until_answered: true,
-        ends_with_asker: false,
-        may_be_repeat: false,
-        is_emergency: false,
         inheritance: inheritance(first, early_media, node.services),
         correlation_id: Some(first.correlation_id()),
         other_parties: plane
             .calls()
             .read_live(first.id, CallRecord::party_numbers)
             .unwrap_or_default(),
-        role: None,
-        revision: plane.revision(),
+        ..request
     }
 }
 
@@ -106,6 +85,7 @@ fn inheritance(
     Inheritance {
         fields: fields(first, services),
         passes_early_media: early_media == EarlyMedia::ToCaller && hears_early_media(first),
+        pbx: None,
     }
 }
 

@@ -27,7 +27,7 @@ use tandem_twiml::{Document, ListenEvent, StreamId};
 use tokio::sync::oneshot;
 
 use self::orders::{
-    CallOrder, FoundTrunk, MoveOrder, Referred, RoomBridge, ScriptOrder, SensitiveInputOrder,
+    CallOrder, MoveOrder, NextTrunk, Referred, RoomBridge, ScriptOrder, SensitiveInputOrder,
     TransferOrder,
 };
 use crate::callbacks::CallbackError;
@@ -115,8 +115,8 @@ pub enum CallCommand {
     Script(Box<ScriptEvent>),
     /// The looked-up targets of a contact that a 3xx has named.
     Redirected(Box<[u8]>, LookupResult),
-    /// The next trunk of the call's route set; `None` if no trunk can take the call.
-    NextTrunk(Option<Box<FoundTrunk>>),
+    /// The search for the next trunk of the call's route set is over.
+    NextTrunk(NextTrunk),
     /// Whether the agent of the call, which seems silent, is placing a transfer.
     SilenceChecked { is_transferring: bool },
     /// The looked-up address of a host name in the peer's SDP.

@@ -5,9 +5,9 @@ use tandem_call_log::DialAttempt;
 use tandem_model::{Attributes, CallId, ParticipantSid, ReasonCode, RoomName, attribute};
 use tandem_outbound::pacing::Permit;
 use tandem_outbound::{
-    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, ScriptOutcome,
-    ScriptRequest, SensitiveInputChange, SensitiveInputOutcome, TransferError, TransferRequest,
-    Transferred,
+    CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, OwnAddresses, PassedCall,
+    ScriptOutcome, ScriptRequest, SensitiveInputChange, SensitiveInputOutcome, TransferError,
+    TransferRequest, Transferred,
 };
 use tandem_rooms::Cluster;
 use tandem_sip_io::{LookupResult, Resolver};
@@ -111,6 +111,17 @@ impl Requester {
     pub(crate) fn report_answered(&mut self) {
         if let Some(answer) = self.answer.take() {
             let _ = answer.send(Ok(()));
+        }
+    }
+
+    /// Reports the outcome of a call that goes on at another gateway, unless the requester leaves before that.
+    pub(crate) async fn follow(mut self, call: PassedCall) {
+        let Some(mut requester) = self.answer.take() else {
+            return;
+        };
+        tokio::select! {
+            outcome = call.answer() => drop(requester.send(outcome)),
+            () = requester.closed() => {}
         }
     }
 
@@ -220,6 +231,21 @@ impl RoomBridge {
             .await;
     }
 }
+
+/// The result of the search for a call's next trunk.
+#[derive(Debug)]
+pub enum NextTrunk {
+    /// No trunk can take the call.
+    None,
+    /// This gateway calls it.
+    Here(Box<FoundTrunk>),
+    /// Another gateway has called it.
+    Elsewhere(Successor),
+}
+
+/// Takes the requester of a call that goes on at another gateway. Dropping it ends the call there.
+#[derive(Debug)]
+pub struct Successor(pub(crate) oneshot::Sender<Requester>);
 
 /// A call over the trunk that was found.
 pub struct FoundTrunk {

@@ -22,7 +22,7 @@ const ADDRESS_LIFETIME: Duration = Duration::from_secs(24 * 60 * 60);
 /// The most addresses of one name. The oldest are forgotten.
 const MAX_ADDRESSES: usize = 256;
 /// The most names that are looked up at the same time.
-const MAX_LOOKUPS: usize = 16;
+pub(super) const MAX_LOOKUPS: usize = 16;
 
 /// A host name and its port.
 type Name = (String, Option<u16>);
@@ -105,7 +105,7 @@ impl CarrierDirectory {
         let _round = self.round.lock().await;
         let due = self.due_servers(&cluster());
         let mut lookups = futures::stream::iter(due)
-            .map(|server| look_up(server, resolver.clone()))
+            .map(|server| look_up(ProjectId::DEFAULT, server, resolver.clone()))
             .buffer_unordered(MAX_LOOKUPS);
         while let Some((name, addresses)) = lookups.next().await {
             lock(&self.state).insert(name, addresses, Instant::now());
@@ -190,14 +190,16 @@ fn name(server: &Destination) -> Name {
 }
 
 /// The addresses of a carrier for every transport, because its SRV records may name other servers for each.
-async fn look_up(server: Destination, resolver: Resolver) -> (Name, Vec<SocketAddr>) {
+pub(super) async fn look_up(
+    project: ProjectId,
+    server: Destination,
+    resolver: Resolver,
+) -> (Name, Vec<SocketAddr>) {
     let mut pending = Vec::new();
     for destination in variants(&server) {
         let (reply, found) = oneshot::channel();
         // The task may have ended.
-        resolver.look_up(ProjectId::DEFAULT, destination, |flows| {
-            drop(reply.send(flows))
-        });
+        resolver.look_up(project, destination, |flows| drop(reply.send(flows)));
         pending.push(found);
     }
     let mut addresses = Vec::new();

@@ -4,6 +4,7 @@
 //! look-up, and are always allowed.
 
 mod carrier_directory;
+pub(crate) mod same_carrier;
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -23,8 +24,8 @@ use tandem_tasks::coarse_interval;
 use tandem_usage::Denied;
 
 use self::carrier_directory::CarrierDirectory;
+use crate::sip::headers;
 use crate::sip::next_hop::next_hop;
-use crate::sip::{headers, invitation};
 
 /// How often the catalog is checked for new names of carriers.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
@@ -324,7 +325,7 @@ fn asserted_numbers(
         }
     }
     if is_own_trunk {
-        let parties = invitation::parties(request, catalog, "");
+        let parties = request.parties(catalog, "");
         asserted.add("From", dial.own.from.as_deref().unwrap_or(&parties.from));
         for (name, value) in &parties.fields {
             asserted.add(name, value);

@@ -35,8 +35,8 @@ use crate::command::orders::{
     CallOrder, FoundTrunk, MoveOrder, Requester, ScriptOrder, SensitiveInputOrder, TransferOrder,
 };
 use crate::command::{GatewayCommand, Order, RingCommand};
-use crate::guard::DestinationGuard;
-use crate::outbound::trunk_search::{TrunkSearch, look_up_targets};
+use crate::guard::{DestinationGuard, same_carrier};
+use crate::outbound::trunk_search::{Found, TrunkSearch, look_up_targets};
 use crate::services::Services;
 use crate::toll;
 
@@ -127,14 +127,6 @@ impl Originate for Originator {
             .map_err(|_| GatewayBusy)
     }
 
-    fn check(&self, request: &OutboundRequest) -> Result<(), Denied> {
-        toll::check_destination(&self.plane, request)
-    }
-
-    fn check_attempt(&self, request: &OutboundRequest) -> Result<(), Denied> {
-        toll::check_attempt(&self.plane, &self.usage, request)
-    }
-
     fn record_refusal(&self, request: &OutboundRequest, denied: &Denied) {
         toll::record_refusal(&self.plane, request, denied);
     }
@@ -213,21 +205,66 @@ impl Originator {
         if self.capture.has_homer() && request.correlation_id.is_none() {
             request.correlation_id = self.first_call_in(&request.participant.room).await;
         }
+        let is_counted_elsewhere = request.earlier_invite().is_some();
         let begun = if request.dial.route.is_some() {
-            let mut unresolved = Vec::new();
-            // The permit is held until the INVITE has left.
-            let FoundTrunk {
-                request,
-                targets,
-                permit: _permit,
-            } = self.search.first(request, &mut unresolved).await?;
-            self.order(request, targets, Vec::new(), unresolved, span)
-                .await
+            self.begin_over_set(request, span).await
         } else {
-            toll::reserve(&self.plane, &self.usage, &request).await?;
-            self.begin(request, span).await
+            self.begin_over_trunk(request, span).await
         };
-        begun.inspect_err(|_| self.usage.cancel(&call))
+        begun.inspect_err(|_| {
+            if is_counted_elsewhere {
+                self.usage.end(&call);
+            } else {
+                self.usage.cancel(&call);
+            }
+        })
+    }
+
+    async fn begin_over_set(
+        &self,
+        request: OutboundRequest,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
+        let mut unresolved = Vec::new();
+        match self.search.first(request, &mut unresolved).await? {
+            Found::Here(found) => {
+                // The permit is held until the INVITE has left.
+                let FoundTrunk {
+                    request,
+                    targets,
+                    permit: _permit,
+                } = *found;
+                self.order(request, targets, Vec::new(), unresolved, span)
+                    .await
+            }
+            Found::Elsewhere(passed) => Ok(Begun {
+                call: passed.placed.clone(),
+                answer: passed.answer().boxed(),
+            }),
+        }
+    }
+
+    async fn begin_over_trunk(
+        &self,
+        mut request: OutboundRequest,
+        span: Span,
+    ) -> Result<Begun, NotTaken> {
+        let catalog = self.plane.catalog_of(request.call.project());
+        let limited = same_carrier::candidates(&request, &catalog);
+        if limited.is_empty() {
+            toll::reserve(&self.plane, &self.usage, &request).await?;
+            return self.begin(request, span).await;
+        }
+        toll::check_destination(&self.plane, &request)?;
+        self.guard.wait_for_carriers(&request, &self.resolver).await;
+        // The INVITE goes to these very addresses, so a name cannot lead elsewhere after the check.
+        let targets = look_up_targets(&request, &self.resolver).await?;
+        request.dial.same_carrier =
+            same_carrier::trunks_at(&request, &targets, &limited, &self.guard, &self.resolver)
+                .await;
+        toll::reserve(&self.plane, &self.usage, &request).await?;
+        self.order(request, targets, Vec::new(), Vec::new(), span)
+            .await
     }
 
     /// The `Call-ID` of the oldest call in a room.

@@ -2,8 +2,10 @@
 //!
 //! A *route set* is an ordered choice of outbound trunks, and an *attempt* is the try of one of them. The request
 //! carries the trunks that are still untried. A trunk whose address cannot be looked up counts as a failed attempt, and
-//! the search goes on with the next.
+//! the search goes on with the next. If the plan names another gateway for a trunk, the call is passed on to that one.
 
+use std::future::pending;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -11,7 +13,11 @@ use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::AttemptOutcome;
 use tandem_model::{OutboundTrunk, ReasonCode};
-use tandem_outbound::{ChoiceStage, NotTaken, OutboundRequest, TrunkChooser, TrunkFailure};
+use tandem_outbound::plan::Stage;
+use tandem_outbound::{
+    ChosenTrunk, EarlierAttempts, EarlierInvite, NotTaken, OutboundRequest, PassedCall, Refusals,
+    TrunkChooser, TrunkFailure,
+};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::Flow;
 use tandem_usage::Usage;
@@ -22,12 +28,31 @@ use crate::guard::DestinationGuard;
 use crate::record::steps;
 use crate::services::Services;
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
+use crate::stats::count_failed_attempt;
 use crate::toll;
 
 /// A caller notices a failure that takes longer than this.
 const NOTICEABLE_DELAY: Duration = Duration::from_secs(1);
 /// The status of an attempt at a trunk without an address, as for any server that cannot be reached (RFC 3261 §8.1.3.1).
 const UNRESOLVED_STATUS: u16 = 503;
+
+/// The next attempt of a call.
+pub(crate) enum Found {
+    /// This gateway has yet to make it.
+    Here(Box<FoundTrunk>),
+    /// Another gateway has made it.
+    Elsewhere(PassedCall),
+}
+
+/// One search for the next attempt of a call.
+struct Search<'a> {
+    stage: Stage,
+    /// The last `CSeq` number of a call that has begun here.
+    sequence: Option<u32>,
+    refusals: Refusals,
+    /// The attempts at trunks without an address.
+    unresolved: &'a mut Vec<DialAttempt>,
+}
 
 /// Searches the trunks that a call has not tried.
 #[derive(Clone)]
@@ -56,16 +81,29 @@ impl TrunkSearch {
         &self,
         mut request: OutboundRequest,
         unresolved: &mut Vec<DialAttempt>,
-    ) -> Result<FoundTrunk, NotTaken> {
+    ) -> Result<Found, NotTaken> {
+        if request.earlier_invite().is_some() {
+            toll::adopt(&self.plane, &self.usage, &request);
+        }
+        let stage = request
+            .earlier_attempts()
+            .map_or(Stage::FirstAttempt, |_| Stage::Arrival);
+        let mut search = Search {
+            stage,
+            sequence: None,
+            refusals: Refusals::default(),
+            unresolved,
+        };
         loop {
-            let found = self
-                .find(request, ChoiceStage::FirstAttempt, unresolved)
-                .await?;
+            let found = match self.find(request, &mut search, pending::<()>()).await? {
+                Found::Here(found) => found,
+                passed @ Found::Elsewhere(_) => return Ok(passed),
+            };
             // Another call may have used up a quota of the trunk since it was chosen. The next choice then skips the
             // trunk.
             let Err(denied) = toll::reserve_attempt(&self.plane, &self.usage, &found.request).await
             else {
-                return Ok(found);
+                return Ok(Found::Here(found));
             };
             request = found.request;
             if !has_untried(&request) {
@@ -75,13 +113,30 @@ impl TrunkSearch {
         }
     }
 
-    /// Finds the next trunk of a call whose trunk has failed. The call is not counted for it yet.
-    pub(crate) async fn next(&self, request: OutboundRequest) -> Option<FoundTrunk> {
+    /// Finds the next trunk of a call whose trunk has failed, unless the call has `ended` before. `sequence` is the `CSeq`
+    /// number of its last INVITE. The call is not counted for a trunk that this gateway is to call.
+    pub(crate) async fn next(
+        &self,
+        mut request: OutboundRequest,
+        sequence: u32,
+        ended: impl Future,
+    ) -> Option<Found> {
         let call = request.call.clone();
+        // The room may have narrowed the regions of the call, or given it another identity.
+        self.plane.calls().read_live(&call, |record| {
+            request.residency = record.details.residency.clone();
+            if let Some(identity) = &record.identity {
+                request.participant.identity.clone_from(identity);
+            }
+        })?;
         let mut unresolved = Vec::new();
-        let found = self
-            .find(request, ChoiceStage::Failover, &mut unresolved)
-            .await;
+        let mut search = Search {
+            stage: Stage::Failover,
+            sequence: Some(sequence),
+            refusals: Refusals::default(),
+            unresolved: &mut unresolved,
+        };
+        let found = self.find(request, &mut search, ended).await;
         let calls = self.plane.calls();
         calls.update(&call, |record| steps::add_attempts(record, unresolved));
         found.ok()
@@ -89,14 +144,12 @@ impl TrunkSearch {
 
     /// Whether a call has another trunk that is neither failing nor at a limit.
     pub(crate) fn has_working_trunk(&self, request: &OutboundRequest) -> bool {
-        let check = |one: &OutboundRequest| toll::check_attempt(&self.plane, &self.usage, one);
-        self.chooser.has_working_trunk(request, &check)
+        self.chooser.has_working_trunk(request)
     }
 
     /// Whether the trunk of a call is known to fail, and the call has another one that is not at a limit.
     pub(crate) fn can_leave_failing_trunk(&self, request: &OutboundRequest) -> bool {
-        let check = |one: &OutboundRequest| toll::check_attempt(&self.plane, &self.usage, one);
-        self.chooser.can_leave_failing_trunk(request, &check)
+        self.chooser.can_leave_failing_trunk(request)
     }
 
     /// Tells the circuit breaker of a call's trunk that the call has reached its callee.
@@ -131,64 +184,150 @@ impl TrunkSearch {
         Ok(targets)
     }
 
-    /// Chooses trunks until one has an address. The loop ends, because each round removes one trunk from the untried
-    /// ones.
+    /// Chooses trunks until one has an address, or another gateway has called it. The loop ends, because each round removes
+    /// one trunk from the untried ones, or one gateway from the ready ones.
     async fn find(
         &self,
         mut request: OutboundRequest,
-        stage: ChoiceStage,
-        unresolved: &mut Vec<DialAttempt>,
-    ) -> Result<FoundTrunk, NotTaken> {
-        let check = |one: &OutboundRequest| toll::check_attempt(&self.plane, &self.usage, one);
+        search: &mut Search<'_>,
+        ended: impl Future,
+    ) -> Result<Found, NotTaken> {
+        let mut ended = pin!(ended);
         loop {
-            let chosen = self.chooser.choose(&request, stage, &check).await;
-            let chosen = chosen.inspect_err(|denied| {
-                if stage == ChoiceStage::FirstAttempt {
+            let chosen = tokio::select! {
+                biased;
+                _ = &mut ended => return Err(has_ended()),
+                chosen = self.chooser.choose(&request, search.stage, &search.refusals) => chosen,
+            };
+            let mut chosen = chosen.inspect_err(|denied| {
+                if search.stage == Stage::FirstAttempt {
                     toll::record_refusal(&self.plane, &request, denied);
                 }
             })?;
-            request = chosen.request;
-            let began = Instant::now();
             let started = tandem_telemetry::now();
-            let error = match self.allowed_targets(&mut request).await {
-                Ok(targets) => {
-                    return Ok(FoundTrunk {
-                        request,
-                        targets,
-                        permit: chosen.turn,
-                    });
-                }
-                Err(error) => error,
+            let error = match chosen.elsewhere {
+                Some(node) => match self.pass_on(node, &chosen, search).await {
+                    Ok(Some(passed)) => return Ok(Found::Elsewhere(passed)),
+                    Ok(None) => {
+                        chosen.give_back();
+                        continue;
+                    }
+                    // The callee may ring.
+                    Err(error) if error.reason == ReasonCode::NodeLost => return Err(error),
+                    Err(error) => error,
+                },
+                None => match self.targets(&mut chosen.request).await {
+                    Ok(targets) => {
+                        return Ok(Found::Here(Box::new(FoundTrunk {
+                            request: without_present_trunk(chosen.request),
+                            targets,
+                            permit: chosen.turn,
+                        })));
+                    }
+                    Err(error) => error,
+                },
             };
+            request = without_present_trunk(chosen.request);
+            let is_last = !has_untried(&request);
+            // The other gateway may also have refused the call for a limit, which is no attempt.
+            if chosen.elsewhere.is_none() || error.reason == ReasonCode::TrunkUnresolved {
+                let trunk = request.dial.trunk_id.clone();
+                // The last trunk of a first search is counted with the record, or by the gateway that has passed the call on.
+                if !is_last || search.stage == Stage::Failover {
+                    count_failed_attempt(trunk.as_ref());
+                }
+                search.unresolved.push(DialAttempt {
+                    started,
+                    trunk,
+                    target: request.dial.trunk.address.clone(),
+                    status: Some(UNRESOLVED_STATUS),
+                });
+            }
+            if !is_last {
+                continue;
+            }
+            if search.stage == Stage::FirstAttempt {
+                let attempts = std::mem::take(search.unresolved);
+                toll::record_unplaced(&self.plane, &request, error.reason, attempts);
+            }
+            return Err(error);
+        }
+    }
+
+    /// The addresses of a call's trunk. A failure is reported to the trunk's circuit breaker.
+    async fn targets(&self, request: &mut OutboundRequest) -> Result<Vec<Flow>, NotTaken> {
+        let began = Instant::now();
+        let targets = self.allowed_targets(request).await;
+        // A number that this call must not show says nothing about the trunk, which other projects may use too.
+        if let Err(error) = &targets
+            && error.reason != ReasonCode::CarrierRestricted
+        {
             let failure = TrunkFailure {
                 outcome: failure_after(began.elapsed()),
                 reason: error.reason,
                 status: None,
             };
-            // A number that this call must not show says nothing about the trunk, which other projects may use too.
-            if error.reason != ReasonCode::CarrierRestricted {
-                self.report_failure(&request, failure);
-            }
-            unresolved.push(DialAttempt {
-                started,
-                trunk: request.dial.trunk_id.clone(),
-                target: request.dial.trunk.address.clone(),
-                status: Some(UNRESOLVED_STATUS),
-            });
-            if has_untried(&request) {
-                continue;
-            }
-            if stage == ChoiceStage::FirstAttempt {
-                toll::record_unplaced(
-                    &self.plane,
-                    &request,
-                    error.reason,
-                    std::mem::take(unresolved),
-                );
-            }
-            return Err(error);
+            self.report_failure(request, failure);
         }
+        targets
     }
+
+    async fn pass_on(
+        &self,
+        node: u64,
+        chosen: &ChosenTrunk,
+        search: &mut Search<'_>,
+    ) -> Result<Option<PassedCall>, NotTaken> {
+        let request = chosen.request.clone();
+        let mut earlier = match search.sequence {
+            Some(sequence) => self
+                .earlier_attempts(&request, sequence)
+                .ok_or_else(has_ended)?,
+            None => EarlierAttempts::default(),
+        };
+        earlier.attempts.extend_from_slice(search.unresolved);
+        self.chooser
+            .pass_on(node, request, earlier, &mut search.refusals)
+            .await
+    }
+
+    /// `None` if the call has ended.
+    fn earlier_attempts(
+        &self,
+        request: &OutboundRequest,
+        sequence: u32,
+    ) -> Option<EarlierAttempts> {
+        self.plane.calls().read_live(&request.call, |record| {
+            let started = record.times.started;
+            let now = record.time_at(tandem_telemetry::now());
+            EarlierAttempts {
+                attempts: record.details.attempts.clone(),
+                invite: Some(EarlierInvite {
+                    started,
+                    elapsed: Duration::from_nanos(
+                        now.unix_nanos.saturating_sub(started.unix_nanos),
+                    ),
+                    sip_call_id: record.sip_call_id.clone(),
+                    sequence,
+                }),
+            }
+        })
+    }
+}
+
+fn has_ended() -> NotTaken {
+    NotTaken::new(ReasonCode::Cancelled, "the call has ended")
+}
+
+/// Takes the present trunk of a call out of its untried ones.
+fn without_present_trunk(mut request: OutboundRequest) -> OutboundRequest {
+    let dial = &mut request.dial;
+    if let Some(route) = &mut dial.route {
+        route
+            .untried
+            .retain(|id| Some(id) != dial.trunk_id.as_ref());
+    }
+    request
 }
 
 /// Whether the route set of a call has further trunks.

@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use ring::digest::{SHA256, digest};
 use tandem_catalog::ProjectCatalog;
-use tandem_dispatch::route_sets::first_trunk;
 use tandem_model::{
     AgentDispatch, Attributes, CallId, DispatchRule, Fallback, RuleAttributes, RuleKind, attribute,
 };
@@ -60,7 +59,7 @@ pub(crate) fn check_target(
             Err(wrong("forward", "write an account that exists"))
         }
         Some(Fallback::Number(_, trunk) | Fallback::Dialled(trunk))
-            if first_trunk(catalog, trunk).is_none() =>
+            if catalog.first_trunk(trunk).is_none() =>
         {
             Err(wrong(
                 "forward",

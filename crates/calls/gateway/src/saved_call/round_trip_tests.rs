@@ -39,7 +39,7 @@ fn owner(s: &mut Sampler) -> CallOwner {
 /// `outbound` tests all fields of a request.
 fn request(s: &mut Sampler) -> OutboundRequest {
     let dial = fill! { s, Dial {
-        trunk_id, trunk: OutboundTrunkSpec::default(), route: None, number, own: Default::default(), from_number,
+        trunk_id, trunk: OutboundTrunkSpec::default(), route: None, same_carrier, number, own: Default::default(), from_number,
         display_name, origin, dtmf, phones: None,
     } };
     let participant = fill! { s, OutboundParticipant {

@@ -2,9 +2,8 @@
 
 use std::time::Duration;
 
-use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::Entry;
-use tandem_dispatch::parties::{OutboundCall, Parties, with_plus_for_twilio};
+use tandem_dispatch::parties::{Parties, with_plus_for_twilio};
 use tandem_model::{CallId, attribute};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::session_timer::{MIN_SE_S, Refresher, SessionExpires};
@@ -88,26 +87,6 @@ pub(crate) fn add_inherited(
         .map(|(name, value)| (name.to_owned(), value.into()))
         .collect();
     invitation.headers.extend(added);
-}
-
-/// The parties of a request, as its trunk writes them.
-pub(crate) fn parties(
-    request: &OutboundRequest,
-    catalog: &ProjectCatalog,
-    gateway_host: &str,
-) -> Parties {
-    let dial = &request.dial;
-    let call = OutboundCall {
-        called: &dial.number,
-        calling: &dial.from_number,
-        display_name: dial.display_name.as_deref(),
-        to_user: dial.own.to_user.as_deref(),
-        origin: &dial.origin,
-        is_emergency: request.is_emergency,
-        home: request.home_country(catalog),
-        gateway_host,
-    };
-    Parties::of(call, &dial.trunk)
 }
 
 /// Names and values of header fields.

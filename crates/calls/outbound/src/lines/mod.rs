@@ -216,16 +216,6 @@ impl Lines {
             })
     }
 
-    /// Whether a stored trunk is a line that no running gateway has registered.
-    pub(crate) fn is_down(&self, trunk: &TrunkId) -> bool {
-        let catalog = self.nodes.plane().cluster_catalog();
-        let is_line = catalog
-            .containing(trunk.as_str())
-            .outbound_trunk(trunk)
-            .is_some_and(|one| one.spec.is_line());
-        is_line && self.gateway_of(trunk).holder().is_none()
-    }
-
     /// Whether a call over a stored trunk may leave from this gateway now.
     #[must_use]
     pub fn may_call_here(&self, trunk: &TrunkId) -> bool {

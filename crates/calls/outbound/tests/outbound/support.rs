@@ -334,6 +334,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
         dial: Dial {
             trunk_id: Some(TrunkId::try_new("ST_1").expect("an id")),
             route: None,
+            same_carrier: Vec::new(),
             trunk: OutboundTrunkSpec {
                 name: "trunk".into(),
                 address: "sip.example.test:5061".into(),

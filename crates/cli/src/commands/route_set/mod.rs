@@ -13,11 +13,13 @@ use tandem_wire::admin::{
 
 use self::options::{RouteSetOptions, TargetOption};
 use self::tables::{SETS, SETS_WIDE, describe, describe_choices};
+use super::region::ATTEMPTS;
 use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
 use crate::names::{NameOrId, Named};
 use crate::output::created::created;
+use crate::output::table::rows;
 use crate::output::{show, show_item};
 use crate::view::View;
 
@@ -175,6 +177,10 @@ fn explain(name: &NameOrId, to: &str, view: &View, out: &mut dyn Write) -> Resul
         to: to.to_owned(),
     };
     view.show(&methods::EXPLAIN_ROUTE_SET, &request, out, |_, response| {
-        describe_choices(&response.choices)
+        let choices = describe_choices(&response.choices);
+        if response.attempts.is_empty() {
+            return choices;
+        }
+        format!("{choices}\n{}", rows(ATTEMPTS, &response.attempts))
     })
 }

@@ -14,7 +14,7 @@ use crate::output::table::plain;
 /// A hypothetical outbound call.
 #[derive(Debug, clap::Args)]
 pub struct InviteArgs {
-    /// Name or id of an outbound trunk, or of a route set for its preferred trunk
+    /// Name or id of an outbound trunk, or of a route set for the trunk that it would try first
     #[arg(value_name = "NAME|ID")]
     trunk: NameOrId,
     /// Called number

@@ -86,6 +86,9 @@ const OUTBOUND_COLUMNS: &[Column<Received<SipOutboundTrunkInfo>>] = &[
     ("NUMBERS", |trunk| Cell::text(&trunk.numbers)),
     ("USERNAME", |trunk| Cell::text(&trunk.auth_username)),
     ("UPDATED", |trunk| Cell::time(&trunk.updated_at)),
+    ("STATE", |trunk| {
+        Cell::text(if trunk.paused() { "paused" } else { "" })
+    }),
 ];
 
 const OUTBOUND_WIDE: &[Column<Received<SipOutboundTrunkInfo>>] = &[
@@ -273,6 +276,9 @@ pub struct OutboundOptions {
     /// Send calls, OPTIONS and REGISTER only from this floating or gateway address; "" removes it
     #[arg(long, value_name = "IP")]
     source_ip: Option<String>,
+    /// Send the trunk no new calls, and keep the running ones; --paused=false ends that
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    paused: Option<bool>,
     /// How long a call above --calls-per-second waits for its turn, 60s by default; 0s rejects it
     #[arg(long, value_name = "DURATION")]
     max_queue_time: Option<String>,

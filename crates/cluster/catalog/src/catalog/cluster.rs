@@ -168,6 +168,12 @@ impl ClusterCatalog {
         !self.default_project.accounts.is_empty() || self.projects.has_any_account()
     }
 
+    /// Whether any project has a rule that forwards to the dialled number.
+    #[must_use]
+    pub fn has_any_dial_out_rule(&self) -> bool {
+        self.default_project.dial_out_rules > 0 || self.projects.has_any_dial_out_rule()
+    }
+
     /// The sum of all compactions of the history; the default before the first.
     #[must_use]
     pub fn compaction(&self) -> &Compaction {

@@ -27,6 +27,8 @@ pub struct Projects {
     extensions: NumberOwners,
     /// The number of accounts in all projects.
     accounts: usize,
+    /// The number of rules that forward to the dialled number, in all projects.
+    dial_out_rules: usize,
     requires_reservations: bool,
 }
 
@@ -126,6 +128,10 @@ impl Projects {
         self.accounts > 0
     }
 
+    pub(super) fn has_any_dial_out_rule(&self) -> bool {
+        self.dial_out_rules > 0
+    }
+
     /// Whether no event has changed this project between these projects and `other`. It may also be `false` for equal
     /// projects, unless one was made from the other.
     #[must_use]
@@ -176,8 +182,10 @@ impl Projects {
             self.numbers.insert(project, public);
         }
         self.accounts -= catalog.accounts.len();
+        self.dial_out_rules -= catalog.dial_out_rules;
         Arc::make_mut(catalog).fold(event);
         self.accounts += catalog.accounts.len();
+        self.dial_out_rules += catalog.dial_out_rules;
         if let Some(id) = id.filter(ObjectId::is_unique_in_cluster) {
             // Objects of two kinds may have the same id.
             if catalog.has_id(id.as_str()) {

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use tandem_model::{Account, AccountId, AccountSpec, Timestamp, TrunkId};
+use tandem_model::{
+    Account, AccountId, AccountSpec, AllowedDestinations, PhoneNumber, Timestamp, TrunkId,
+};
 
 use super::first_free;
 use crate::object::stamps;
@@ -18,11 +20,12 @@ pub(super) fn create(
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
     let is_free = |id: &AccountId| catalog.accounts().by_id(id.as_str()).is_none();
-    let account = Account {
+    let mut account = Account {
         id: first_free(random, AccountId::from_random, is_free),
         stamps: stamps(None, now),
         spec: spec.clone(),
     };
+    limit_to_home(&mut account.spec, None, catalog);
     check_account(catalog.accounts(), &account)?;
     check_trunk(catalog, spec)?;
     Ok(vec![Event::AccountCreated(Arc::new(account))])
@@ -59,12 +62,34 @@ pub(super) fn delete(catalog: &ProjectCatalog, id: &AccountId) -> Result<Vec<Eve
     Ok(vec![Event::AccountDeleted(find(catalog, id)?.id.clone())])
 }
 
+/// Gives an account that may dial out, and lists no destinations, the country of its trunk. A stolen password then
+/// buys no calls abroad. An account that is `stored` with a trunk and without a list has always called anywhere, and stays so.
+pub(crate) fn limit_to_home(
+    spec: &mut AccountSpec,
+    stored: Option<&AccountSpec>,
+    catalog: &ProjectCatalog,
+) {
+    let calls_anywhere = |spec: &AccountSpec| {
+        let options = spec.options();
+        options.outbound_trunk.is_some() && options.allowed_destinations.is_empty()
+    };
+    if !calls_anywhere(spec) || stored.is_some_and(calls_anywhere) {
+        return;
+    }
+    let id = spec.options().outbound_trunk.as_ref();
+    let of_trunk = id.and_then(|id| catalog.first_trunk(id)?.spec.home_country());
+    let home = of_trunk.or_else(|| spec.number.as_ref().and_then(PhoneNumber::country));
+    spec.options.get_or_insert_default().allowed_destinations =
+        AllowedDestinations::from_country(home);
+}
+
 fn change(
     catalog: &ProjectCatalog,
     stored: &Account,
-    spec: AccountSpec,
+    mut spec: AccountSpec,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
+    limit_to_home(&mut spec, Some(&stored.spec), catalog);
     if spec == stored.spec {
         return Ok(Vec::new());
     }
@@ -205,6 +230,59 @@ mod tests {
         ] {
             let refusal = update(&catalog(), &id("a"), &change, NOW).unwrap_err();
             assert!(matches!(refusal, Refusal::Invalid { field, .. } if field == expected));
+        }
+    }
+
+    #[test]
+    fn empty_destinations_become_the_country_of_the_trunk() {
+        let trunk = TrunkId::from_random(1);
+        let carrier = Object::OutboundTrunk(Arc::new(tandem_model::OutboundTrunk {
+            id: trunk.clone(),
+            is_guarded: false,
+            stamps: Stamps::default(),
+            spec: tandem_model::OutboundTrunkSpec {
+                address: "sip.example.test".into(),
+                numbers: vec![PhoneNumber::new("+4930111")],
+                ..Default::default()
+            },
+        }));
+        let dialling = |name: &str, destinations: &[&str]| {
+            let mut spec = spec(name, "");
+            let options = spec.options.get_or_insert_default();
+            options.outbound_trunk = Some(trunk.clone());
+            options.allowed_destinations = AllowedDestinations::try_new(destinations).unwrap();
+            Object::Account(Arc::new(Account {
+                id: id(name),
+                stamps: Stamps::default(),
+                spec,
+            }))
+        };
+        let stored = [dialling("old", &[]), dialling("emptied", &["*"])];
+        let before = catalog().assuming(&stored.map(Event::created));
+        let names = ["new", "a", "emptied", "old"];
+        let mut draft = Draft {
+            put: Vec::from_iter(names.map(|name| dialling(name, &[]))),
+            ..Draft::default()
+        };
+        draft
+            .put
+            .extend([dialling("open", &["*"]), carrier.clone()]);
+        let written = draft.put.clone();
+
+        draft.normalize(&before);
+
+        let listed = |account: &Account| account.spec.options().allowed_destinations.to_texts();
+        let accounts = draft.put.iter().filter_map(Object::as_account);
+        let drafted = Vec::from_iter(accounts.map(|account| listed(account).concat()));
+        assert_eq!(drafted, ["DE", "DE", "DE", "", "*"]);
+        let before = before.assuming(&[Event::created(carrier)]);
+        for (object, expected) in written.iter().filter_map(Object::as_account).zip(drafted) {
+            let mut spec = object.spec.clone();
+            spec.name = "changed".into();
+            let events = replace(&before, &object.id, &spec, NOW)
+                .or_else(|_| create(&before, &spec, 0, NOW))
+                .unwrap();
+            assert_eq!(listed(events[0].account().unwrap()).concat(), expected);
         }
     }
 

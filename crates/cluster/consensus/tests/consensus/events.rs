@@ -500,6 +500,7 @@ fn settings_for_carriers_are_stored() {
     trunk.spec.options = Some(Box::new(TrunkOptions {
         profile: profile.boxed(),
         max_queue_time: Some(Duration::ZERO),
+        is_paused: true,
         ..TrunkOptions::default()
     }));
     let stored = envelope(vec![Event::OutboundTrunkCreated(Arc::new(trunk))]);

@@ -14,7 +14,7 @@ use tandem_wire::internal as wire;
 use super::columns::COLUMNS;
 use super::knowledge::Knowledge;
 use super::stats::StatsChanges;
-use super::{StoredCall, Table, blocks, erasure, feed, key_values};
+use super::{StoredCall, Table, blocks, erasure, failovers, feed, key_values};
 use crate::sql::{Dialect, Sql, Value, placeholders};
 use crate::{StoreError, codec};
 
@@ -188,6 +188,7 @@ impl NewCalls {
             .filter(|(_, rows)| **rows > 0)
             .map(|(new, _)| new.feed_values(self.table));
         feed::add(sql, changed)?;
+        failovers::note(sql, calls.iter().map(|new| &*new.call))?;
         let mut known = Vec::new();
         for (new, rows) in calls.into_iter().zip(counts) {
             match rows {

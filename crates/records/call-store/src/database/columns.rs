@@ -10,7 +10,7 @@ type Column = (&'static str, fn(&StoredCall) -> Value);
 
 /// docs/applications/records.md describes each.
 #[rustfmt::skip]
-pub(super) const COLUMNS: [Column; 33] = [
+pub(super) const COLUMNS: [Column; 34] = [
     ("started_ns", |call| call.record.times.started.into()),
     ("call_id", |call| call.record.id.as_str().into()),
     ("sip_call_id", |call| Value::key(&call.record.sip_call_id)),
@@ -23,6 +23,7 @@ pub(super) const COLUMNS: [Column; 33] = [
     ("number_is_hidden", |call| call.record.details.is_number_hidden.into()),
     ("country", |call| call.record.details.country.as_ref().map(CountryCode::as_str).into()),
     ("trunk_id", |call| call.record.trunk().map(TrunkId::as_str).into()),
+    ("failed_trunks", |call| failed_trunks(&call.record).into()),
     ("rule_id", |call| rule(&call.record).into()),
     ("account_id", |call| call.record.account().map(AccountId::as_str).into()),
     ("api_key", |call| call.record.details.api_key.as_deref().into()),
@@ -71,6 +72,12 @@ fn other_parties(record: &CallRecord) -> Option<Value> {
         .filter(|number| !known.contains(number))
         .collect();
     list(&others)
+}
+
+fn failed_trunks(record: &CallRecord) -> Option<Value> {
+    list(&Vec::from_iter(
+        record.failed_trunks().into_iter().map(TrunkId::as_str),
+    ))
 }
 
 fn notices(record: &CallRecord) -> Option<Value> {

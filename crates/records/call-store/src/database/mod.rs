@@ -9,6 +9,7 @@ mod columns;
 mod condition;
 mod erasure;
 mod evictions;
+mod failovers;
 pub(crate) mod feed;
 mod index_builder;
 mod knowledge;

@@ -16,6 +16,7 @@ const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/9.sql"),
     include_str!("../../migrations/sqlite/10.sql"),
     include_str!("../../migrations/sqlite/11.sql"),
+    include_str!("../../migrations/sqlite/12.sql"),
 ];
 const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),
@@ -30,6 +31,7 @@ const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/10.sql"),
     include_str!("../../migrations/postgres/11.sql"),
     include_str!("../../migrations/postgres/12.sql"),
+    include_str!("../../migrations/postgres/13.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.

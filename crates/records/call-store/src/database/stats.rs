@@ -59,20 +59,23 @@ impl StatsChanges {
         table: Table,
         calls: impl Iterator<Item = &'a StoredCall>,
     ) {
-        self.add(table, calls.map(|call| (call, Sums::of(&call.record))));
+        self.add(table, calls, |sums| sums);
     }
 
     pub(super) fn remove_call(&mut self, table: Table, call: &StoredCall) {
-        self.add(table, [(call, Sums::of(&call.record).negated())]);
+        self.add(table, [call], Sums::negated);
     }
 
-    fn add<'a>(&mut self, table: Table, calls: impl IntoIterator<Item = (&'a StoredCall, Sums)>) {
+    fn add<'a>(
+        &mut self,
+        table: Table,
+        calls: impl IntoIterator<Item = &'a StoredCall>,
+        sign: fn(Sums) -> Sums,
+    ) {
         // Summed under borrowed keys first, because the calls of a batch share few groups.
         let mut totals = HashMap::<_, Sums, RandomState>::default();
-        for (call, sums) in calls
-            .into_iter()
-            .filter(|(call, _)| is_counted(table, call))
-        {
+        for call in calls.into_iter().filter(|call| is_counted(table, call)) {
+            let sums = sign(Sums::of(&call.record));
             let minute = round_down(call.record.times.started.unix_nanos, MINUTE * NANOS);
             for &dimension in Dimension::ALL {
                 let group = Group::of(dimension, &call.record, &call.region);
@@ -80,6 +83,13 @@ impl StatsChanges {
                     .entry((group, call.origin, minute))
                     .or_default()
                     .add(sums.counted_in(dimension).values());
+            }
+            for trunk in call.record.failed_trunks() {
+                let group = Group::of_failed_trunk(&call.record, trunk);
+                totals
+                    .entry((group, call.origin, minute))
+                    .or_default()
+                    .add(sign(Sums::of_failover()).values());
             }
         }
         for ((group, origin, minute), sums) in totals {

@@ -580,6 +580,7 @@ export interface ExplainPlacementResponse {
   revision: Int64;
   residency: Array<string>;
   parts: Array<CallPart>;
+  attempts: Array<PlannedAttempt>;
 }
 
 export interface ExplainResponse {
@@ -612,6 +613,7 @@ export interface ExplainResponse {
 export interface ExplainRouteSetResponse {
   choices: Array<RouteChoice>;
   revision: Int64;
+  attempts: Array<PlannedAttempt>;
 }
 
 export interface ExportResponse {
@@ -1233,6 +1235,18 @@ export interface PlacementStep {
   load?: NodeLoad | null;
 }
 
+export interface PlannedAttempt {
+  trunk_id: string;
+  name: string;
+  number: string;
+  node_id?: Int64;
+  region: string;
+  residency: Array<string>;
+  drawback: string;
+  reason: string;
+  text: string;
+}
+
 export interface PolicyExpectation {
   verdict: string;
   status: number;
@@ -1731,6 +1745,7 @@ export interface SIPOutboundTrunkInfo {
   max_queue_time?: string | null;
   source_ip?: string;
   info_types?: string;
+  paused?: boolean;
 }
 
 export interface SIPParticipantInfo {

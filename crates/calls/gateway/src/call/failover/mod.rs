@@ -60,7 +60,7 @@ use self::seat::Seat;
 use self::unanswered::Unanswered;
 use super::media::CallMedia;
 use super::session_timer::SessionRefresh;
-use super::{CallContext, LiveCall, SipSession};
+use super::{CallContext, LiveCall, Side, SipSession};
 use crate::command::orders::RoomBridge;
 use crate::command::{FailoverOrder, Order};
 use crate::config::GatewayConfig;
@@ -371,6 +371,11 @@ impl CallFailover {
 impl LiveCall {
     /// Handles the entry of another participant with the call's identity.
     pub(super) fn handle_displacement(&mut self, cx: &mut CallContext<'_>) {
+        if let Side::Outbound(outbound) = &mut self.side
+            && outbound.defer_displacement()
+        {
+            return;
+        }
         if !seat::dispute(&mut self.sip(), cx) {
             self.end(ReasonCode::DuplicateIdentity, cx);
         }

@@ -25,7 +25,9 @@ use tandem_call_log::CallRecord;
 use tandem_dispatch::{
     Attempt, Decision, HiddenParty, PinInput, Verdict, asserted_attributes, header_rules,
 };
-use tandem_model::{CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, TrunkId, attribute};
+use tandem_model::{
+    AccountId, CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, TrunkId, attribute,
+};
 use tandem_registrar_io::phones::DialogState;
 use tandem_sip_proto::{Dialog, Flow, Message, Reliable, Reply, ServerTx, is_emergency_urn};
 use tandem_tasks::{contain_panic, fail_point};
@@ -136,7 +138,7 @@ fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
     if intake.needs_account(&decision, cx) {
         return intake.admit_account(&decision, cx);
     }
-    // Only the phone of an account can reach an emergency service.
+    // Only the phone of an account can name an emergency service by its URN.
     if is_emergency_urn(invite.message.request_uri()) {
         return intake.refuse(None, &Refused::new(416, ReasonCode::BadRequest), cx);
     }
@@ -303,6 +305,7 @@ impl Intake<'_> {
             decision,
             rule,
             asks_pin,
+            is_emergency: self.is_emergency(decision, cx.services),
         };
         // Before `prepare`, so that a refused call takes neither quota nor a port.
         let checked = self.check_after_matching(matched, cx);
@@ -335,6 +338,8 @@ impl Intake<'_> {
         let in_emergency = self
             .info
             .account_id()
+            .map(AccountId::as_str)
+            .or(trunk.map(|trunk| trunk.id.as_str()))
             .filter(|_| self.info.emergency.is_some());
         let permit = cx
             .shared

@@ -38,6 +38,8 @@ enum State {
     /// The next trunk is being sought. Dropping the sender ends the search.
     Failed {
         outcome: AttemptOutcome,
+        /// Another participant has the call's identity now. It may be this call at its next gateway.
+        is_displaced: bool,
         _search: oneshot::Sender<()>,
     },
 }
@@ -145,8 +147,30 @@ impl TrunkAttempt {
         outcome: AttemptOutcome,
     ) -> (TrunkSearch, oneshot::Receiver<()>) {
         let (_search, ended) = oneshot::channel();
-        self.state = State::Failed { outcome, _search };
+        self.state = State::Failed {
+            outcome,
+            is_displaced: self.is_displaced(),
+            _search,
+        };
         (self.search.clone(), ended)
+    }
+
+    /// Notes the displacement of the call's participant, if the next trunk is being sought. Returns whether it is.
+    pub(super) fn defer_displacement(&mut self) -> bool {
+        if let State::Failed { is_displaced, .. } = &mut self.state {
+            *is_displaced = true;
+        }
+        self.is_displaced()
+    }
+
+    pub(super) fn is_displaced(&self) -> bool {
+        matches!(
+            self.state,
+            State::Failed {
+                is_displaced: true,
+                ..
+            }
+        )
     }
 
     /// The failure for which the next trunk is being sought.

@@ -8,10 +8,13 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Instant;
 
 use tandem_call::{Call, Input, OutboundCall, OutboundConfig};
+use tandem_call_log::CallEvent;
 use tandem_model::{
-    BranchRole, DispatchRuleId, ParticipantSid, ReasonCode, Residency, StatusEvent, TrunkId,
+    AccountId, BranchRole, DispatchRuleId, ParticipantSid, ReasonCode, Residency, StatusEvent,
+    TrunkId,
 };
-use tandem_outbound::{NotTaken, OutboundRequest};
+use tandem_outbound::toll::takes_header;
+use tandem_outbound::{EarlierInvite, NotTaken, OutboundRequest};
 use tandem_registrar_io::phones::DialogState;
 use tandem_rtp_io::{NoPort, Toward};
 use tandem_rtp_proto::sdp::Session;
@@ -113,8 +116,20 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         request_uri: contact.unwrap_or(uac.uri()),
     };
     let mut entry = record::outbound(&order.request, invite, flow);
+    let route = order.request.dial.route.as_mut();
+    let earlier = route
+        .and_then(|route| route.earlier.take())
+        .unwrap_or_default();
+    steps::add_attempts(&mut entry, earlier.attempts);
     steps::add_attempts(&mut entry, order.unresolved);
-    cx.services.plane.calls().begin(entry);
+    let calls = cx.services.plane.calls();
+    if let Some(invite) = &earlier.invite {
+        entry.times.started = invite.started;
+        calls.resume(entry);
+        calls.tell(&order.request.call, CallEvent::Resumed);
+    } else {
+        calls.begin(entry);
+    }
     if toll::drops_inherited(&order.request, &cx.services.plane) {
         cx.services
             .notice(&order.request.call, ReasonCode::HeadersDropped);
@@ -148,7 +163,7 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         failure: None,
         forward_to: None,
     };
-    add_call(outbound, media, flow, cx);
+    add_call(outbound, media, flow, earlier.invite.as_ref(), cx);
 }
 
 /// Checks that this gateway may take a call, and returns its regions.
@@ -236,13 +251,16 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, NotT
     let referral = order.referral.as_ref();
     let unresolved = || NotTaken::new(ReasonCode::TrunkUnresolved, "the trunk has no address");
     let flow = *order.targets.first().ok_or_else(unresolved)?;
-    let sip_call_id = format!("{:032x}", rand::random::<u128>());
+    let earlier = request.earlier_invite();
+    let sip_call_id = earlier.map_or_else(
+        || format!("{:032x}", rand::random::<u128>()),
+        |invite| invite.sip_call_id.to_string(),
+    );
     let (bind, advertised) = cx.config.media_ips(flow);
     let full = |error: NoPort| NotTaken::new(ReasonCode::GatewaysFull, error.to_string());
-    let in_emergency = request
-        .owner
-        .account
-        .as_ref()
+    let account = request.owner.account.as_ref().map(AccountId::as_str);
+    let in_emergency = account
+        .or(request.inheritance.pbx.as_ref().map(TrunkId::as_str))
         .filter(|_| request.is_emergency);
     let permit = cx
         .shared
@@ -257,7 +275,11 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, NotT
         .map_err(|shortage| NotTaken::new(ReasonCode::GatewaysFull, shortage.text()))?;
     let reservation = cx.services.media.reserve(bind, advertised).map_err(full)?;
     let local = reservation.address();
-    let (session, offered, uac) = invite(request, referral, flow, local, sip_call_id.clone(), cx)?;
+    let (session, offered, mut uac) =
+        invite(request, referral, flow, local, sip_call_id.clone(), cx)?;
+    if let Some(earlier) = earlier {
+        uac = uac.after_sequence(earlier.sequence);
+    }
     let replaced = referral
         .and_then(|referral| authority::replaced_call(&referral.refer_request, cx.services));
     // Last, so that a call that fails above does not count for any quota.
@@ -297,7 +319,7 @@ pub(super) fn invite(
     let tag = cx.services.tags().of(request.call.as_str());
     let own_host = host.or_ip(flow.advertised.ip());
     let catalog = cx.services.plane.catalog_of(request.call.project());
-    let parties = invitation::parties(request, &catalog, &own_host);
+    let parties = request.parties(&catalog, &own_host);
     let mut invitation =
         invitation::invitation(request, host, parties, call_id, tag, offers.first, session);
     if is_at_trunk(request) {
@@ -311,7 +333,7 @@ pub(super) fn invite(
     }
     // Last, because the trunk, the request and a Refer-To all know better.
     invitation::add_inherited(&mut invitation, request, |name| {
-        toll::takes_header(request, &catalog, name)
+        takes_header(request, &catalog, name)
     });
     let login = outbound_login(request, cx.services.plane.vault());
     let policy = UacPolicy {
@@ -335,14 +357,28 @@ pub(super) fn invite(
     Ok((offers.session, offers.sessions, uac))
 }
 
-fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallContext<'_>) {
+/// `earlier` is the INVITE that another gateway has sent for the call.
+fn add_call(
+    mut outbound: Outbound,
+    media: CallMedia,
+    flow: Flow,
+    earlier: Option<&EarlierInvite>,
+    cx: &mut CallContext<'_>,
+) {
     let request = &outbound.request;
     let id = request.call.clone();
     fail_point("place", request.dial.number.as_str());
     let limits = request.limits;
+    let elapsed = earlier.map(|invite| invite.elapsed).unwrap_or_default();
     let config = OutboundConfig {
-        ringing_timeout: cx.config.ringing_timeout_with(limits.ringing_timeout),
-        max_duration: cx.config.max_duration_with(limits.max_call_duration),
+        ringing_timeout: cx
+            .config
+            .ringing_timeout_with(limits.ringing_timeout)
+            .saturating_sub(elapsed),
+        max_duration: cx
+            .config
+            .max_duration_with(limits.max_call_duration)
+            .saturating_sub(elapsed),
         sends_dtmf: !request.dial.dtmf.is_empty(),
     };
     let info = CallInfo::of_outbound(request, &cx.services.plane);
@@ -378,7 +414,9 @@ fn add_call(mut outbound: Outbound, media: CallMedia, flow: Flow, cx: &mut CallC
         trace::begun(call.profile(), &call.media, cx.services);
         call.profile()
             .report_dialog(DialogState::Early, cx.services);
-        call.report_status(StatusEvent::Initiated, cx.services);
+        if earlier.is_none() {
+            call.report_status(StatusEvent::Initiated, cx.services);
+        }
         call.drive(cx);
     });
 }

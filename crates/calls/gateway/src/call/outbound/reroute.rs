@@ -2,26 +2,31 @@
 //! ringback and the ringing timeout go on.
 //!
 //! A *route set* is a group of outbound trunks that a call may try one after another. After a trunk has failed,
-//! `seek_trunk` looks for the next one in a task, and `handle_found` sends the new INVITE with the same `Call-ID`.
+//! `seek_trunk` looks for the next one in a task, and `handle_found` sends the new INVITE with the same `Call-ID`. If that
+//! trunk needs another gateway, the task passes the call on, and `handle_found` lets go of it.
 
 use tandem_call::Input;
 use tandem_dispatch::AttemptOutcome;
-use tandem_model::{Attributes, Blame, ReasonCode, attribute};
+use tandem_model::{Attributes, ReasonCode, attribute};
 use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::{Flow, ForkingUac, Uac};
 use tandem_telemetry::instruments::{self, TrunkSeries};
+use tokio::sync::oneshot;
+use tracing::Span;
 
 use super::attempts::TrunkAttempt;
 use super::redirect::Redirects;
 use super::{Outbound, Stage, placing};
+use crate::call::failover::fence;
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::command::CallCommand;
-use crate::command::orders::FoundTrunk;
-use crate::outbound::trunk_search::has_untried;
+use crate::command::orders::{FoundTrunk, NextTrunk, Requester, Successor};
+use crate::outbound::trunk_search::{Found, has_untried};
 use crate::record::{self, SentInvite};
 use crate::sip::headers;
 use crate::slot::Slot;
+use crate::stats::count_failed_attempt;
 use crate::token::Token;
 use crate::toll;
 
@@ -41,23 +46,34 @@ impl Outbound {
         let (search, ended) = attempt.begin_search(outcome);
         let sender = node.command_sender.clone();
         let ringer = &node.services.ringer;
+        let sequence = self.sequence;
         ringer.spawn_for_call(async move {
-            let found = tokio::select! {
-                found = search.next(rest) => found,
-                _ = ended => return,
-            };
-            CallCommand::NextTrunk(found.map(Box::new)).post(slot, &sender);
+            let report = |next| CallCommand::NextTrunk(next).post(slot, &sender);
+            match search.next(rest, sequence, ended).await {
+                None => report(NextTrunk::None),
+                Some(Found::Here(found)) => report(NextTrunk::Here(found)),
+                Some(Found::Elsewhere(passed)) => {
+                    let (successor, requester) = oneshot::channel();
+                    report(NextTrunk::Elsewhere(Successor(successor)));
+                    match requester.await {
+                        Ok(requester) => requester.follow(passed).await,
+                        Err(_) => passed.cancel().await,
+                    }
+                }
+            }
         });
         true
+    }
+
+    /// Whether a displacement must wait for the end of the search for the next trunk.
+    pub(in crate::call) fn defer_displacement(&mut self) -> bool {
+        let attempt = self.attempt.as_mut();
+        attempt.is_some_and(TrunkAttempt::defer_displacement)
     }
 }
 
 /// Sends the INVITE to the trunk that was found. Without one, the call fails as its last attempt did.
-pub(crate) fn handle_found(
-    call: &mut LiveCall,
-    found: Option<Box<FoundTrunk>>,
-    cx: &mut CallContext<'_>,
-) {
+pub(crate) fn handle_found(call: &mut LiveCall, next: NextTrunk, cx: &mut CallContext<'_>) {
     let Side::Outbound(outbound) = &mut call.side else {
         return;
     };
@@ -66,17 +82,29 @@ pub(crate) fn handle_found(
     };
     let reason = outbound.failure.as_ref().map(|why| why.reason);
     let refusal = Input::Refused(reason.unwrap_or(ReasonCode::TrunkFailed));
-    let Some(found) = found else {
-        return call.feed(refusal, cx);
+    let is_displaced = outbound
+        .attempt
+        .as_ref()
+        .is_some_and(TrunkAttempt::is_displaced);
+    let found = match next {
+        NextTrunk::Elsewhere(Successor(successor)) => {
+            let requester =
+                std::mem::replace(&mut outbound.requester, Requester::none(Span::none()));
+            // The task has ended if the node shuts down.
+            let _ = successor.send(requester);
+            count_failed_attempt(outbound.request.dial.trunk_id.as_ref());
+            count_failover(outcome);
+            return fence::drop_call(call, ReasonCode::TakenOver, cx);
+        }
+        NextTrunk::Here(_) if is_displaced => return call.end(ReasonCode::DuplicateIdentity, cx),
+        NextTrunk::Here(found) => found,
+        NextTrunk::None => return call.feed(refusal, cx),
     };
     match send_invite(&mut call.sip(), &found, cx) {
         Ok(()) => {
             call.final_status = 0;
             call.trunk_call = call.side.trunk_series().map(TrunkSeries::begin_call);
-            instruments::route_set_failover(match outcome {
-                AttemptOutcome::Silent => "silent",
-                AttemptOutcome::Refused | AttemptOutcome::Served => "refused",
-            });
+            count_failover(outcome);
             call.drive(cx);
         }
         Err(reason) => {
@@ -95,6 +123,13 @@ pub(crate) fn handle_found(
             }
         }
     }
+}
+
+fn count_failover(outcome: AttemptOutcome) {
+    instruments::route_set_failover(match outcome {
+        AttemptOutcome::Silent => "silent",
+        AttemptOutcome::Refused | AttemptOutcome::Served => "refused",
+    });
 }
 
 fn send_invite(
@@ -156,13 +191,10 @@ fn change_trunk(
     flow: Flow,
     cx: &CallContext<'_>,
 ) {
-    if let Some(former) = call.side.trunk_series() {
-        // A route set only moves on from a trunk that has failed the call.
-        former.ended_unanswered(Blame::Carrier);
-    }
     let Side::Outbound(outbound) = call.side else {
         return;
     };
+    count_failed_attempt(outbound.request.dial.trunk_id.as_ref());
     let before = outbound.entry(call.id).attributes;
     outbound.request = request.clone();
     outbound.request.dial.drop_unused_numbers();

@@ -13,10 +13,10 @@ use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::parties::escaped;
 use tandem_dispatch::{BuiltInRule, emergency};
 use tandem_model::{
-    Account, CallOrigin, Fallback, ForwardingReason, OutboundTrunkSpec, PhoneNumber, RingPolicy,
+    Account, CallOrigin, CountryCode, Fallback, ForwardingReason, PhoneNumber, RingPolicy,
     RingStrategy, RoomName, TrunkId, international, international_prefix,
 };
-use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses, RingStep, RingSteps};
+use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, RingStep, RingSteps};
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -148,6 +148,9 @@ impl Callees<'_> {
     /// The call to the number that a PBX has dialled, within the destinations of the PBX's trunk. It is the PBX's own
     /// call, so the carrier is told of no forwarding.
     fn dialled_number(&self, trunk: &TrunkId) -> Option<OutboundRequest> {
+        if let Some(request) = self.emergency_of_pbx(trunk) {
+            return Some(request);
+        }
         let number = PhoneNumber::new(&self.call.info.called);
         number
             .check()
@@ -206,14 +209,44 @@ impl Callees<'_> {
         let number = PhoneNumber::new(emergency::number(&self.catalog, account, dialled)?);
         let home = emergency::homes(&self.catalog, account).first().copied();
         let trunk = account.spec.options().outbound_trunk.as_ref()?;
-        let router = self.node.services.outbound.router();
-        let mut request =
-            self.over(router.resolve_emergency(&self.catalog, trunk, &number, home)?)?;
-        request.is_emergency = true;
-        // The emergency service finds the caller's address by this number, and calls it back, so it is never withheld.
+        let mut request = self.emergency_over(trunk, &number, home)?;
         if self.may_show_number_of(account, &request.dial) {
             request.dial.show_number_of(account);
         }
+        request.dial.display_name = Some(account.spec.name.clone()).filter(|name| !name.is_empty());
+        Some(request)
+    }
+
+    /// `None` unless the intake has admitted the call as the emergency call of a PBX.
+    fn emergency_of_pbx(&self, trunk: &TrunkId) -> Option<OutboundRequest> {
+        let info = self.call.info;
+        let (Side::Inbound(inbound), Some(_)) = (self.call.side, &info.emergency) else {
+            return None;
+        };
+        // A routing callback may have named another trunk since.
+        let number = emergency::number_at_trunk(&self.catalog, trunk, &info.called)?;
+        let home = self.catalog.first_trunk(trunk)?.spec.home_country();
+        let mut request = self.emergency_over(trunk, &number, home)?;
+        request.inheritance.pbx = inbound.trunk.as_ref().map(|pbx| pbx.id.clone());
+        self.show_first_allowed([&PhoneNumber::new(&info.caller)], &mut request.dial);
+        request
+            .dial
+            .display_name
+            .take_if(|_| self.call.hides_number());
+        Some(request)
+    }
+
+    fn emergency_over(
+        &self,
+        trunk: &TrunkId,
+        number: &PhoneNumber,
+        home: Option<CountryCode>,
+    ) -> Option<OutboundRequest> {
+        let router = self.node.services.outbound.router();
+        let mut request =
+            self.over(router.resolve_emergency(&self.catalog, trunk, number, home)?)?;
+        request.is_emergency = true;
+        // The emergency service finds the caller's address by its number, and calls it back, so it is never withheld.
         request.dial.origin = CallOrigin {
             evidence: self
                 .call
@@ -224,7 +257,6 @@ impl Callees<'_> {
                 .unwrap_or_default(),
             ..CallOrigin::default()
         };
-        request.dial.display_name = Some(account.spec.name.clone()).filter(|name| !name.is_empty());
         Some(request)
     }
 
@@ -258,20 +290,13 @@ impl Callees<'_> {
     pub(super) fn request(&self, number: PhoneNumber) -> OutboundRequest {
         let (from_number, display_name) = caller_id(self.call);
         let dial = Dial {
-            trunk_id: None,
-            route: None,
-            trunk: OutboundTrunkSpec::default(),
-            number,
-            own: OwnAddresses::default(),
-            from_number: PhoneNumber::new(from_number),
             display_name: display_name.filter(|name| !name.is_empty()),
             // A phone that rings may forward the call.
             origin: CallOrigin {
                 evidence: origin::evidence_of(self.call),
                 ..CallOrigin::default()
             },
-            dtmf: "".into(),
-            phones: None,
+            ..Dial::new(number, PhoneNumber::new(from_number))
         };
         let mut request = second_leg::request(
             self.call,

@@ -1,4 +1,4 @@
-//! Reports the emergency calls of phones.
+//! Reports the emergency calls of phones and PBXs.
 
 use tandem_call_log::CallEvent;
 use tandem_health::{Check, Incident};

@@ -209,7 +209,13 @@ pub(super) fn ring_callees(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Opt
 }
 
 fn is_emergency(call: CallProfile<'_>) -> bool {
+    let dials_out = || {
+        call.side
+            .rule()
+            .is_some_and(|rule| rule.spec.forwards_to_dialled())
+    };
     call.built_in_rule() == Some(BuiltInRule::Emergency)
+        || (call.info.emergency.is_some() && dials_out())
 }
 
 fn start_rule(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {

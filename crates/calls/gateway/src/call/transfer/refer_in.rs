@@ -8,8 +8,7 @@
 
 use tandem_call::{Referral, SavedReferral, TransferredParty};
 use tandem_catalog::ProjectCatalog;
-use tandem_dispatch::route_sets::first_trunk;
-use tandem_model::{BranchRole, CallOrigin, PhoneNumber, ReasonCode, TrunkId, attribute};
+use tandem_model::{BranchRole, PhoneNumber, ReasonCode, TrunkId, attribute};
 use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
@@ -81,7 +80,7 @@ pub(super) fn referred_request(
     let trunk = call
         .options()
         .and_then(|options| options.refer_trunk.as_ref());
-    let trunk = trunk.filter(|id| first_trunk(&catalog, id).is_some());
+    let trunk = trunk.filter(|id| catalog.first_trunk(id).is_some());
     if !call.is_answered
         || pending::transfers(call) >= MAX_TRANSFERS
         || (trunk.is_none() && call.info.account.is_none())
@@ -135,9 +134,9 @@ fn request_over_trunk(
     node: LocalNode<'_>,
 ) -> Result<OutboundRequest, Refused> {
     let number = referred_number(refer_request).ok_or(Refused::new(400, ReasonCode::BadRequest))?;
-    let trunk = node
-        .services
-        .trunk_for(catalog, trunk, &number)
+    let router = node.services.outbound.router();
+    let trunk = router
+        .resolve(catalog, trunk, &number)
         .ok_or(Refused::new(603, ReasonCode::NoGateway))?;
     check_carrier(Some(&trunk.trunk.id), refer_request, catalog)?;
     let room = node
@@ -400,18 +399,13 @@ fn dial(
     Some(Dial {
         trunk_id: Some(named.trunk.id.clone()),
         route: named.route,
-        number: named.number,
         own: OwnAddresses {
             // Enough to find the server; `ReferTarget::complete` writes the exact bytes.
             request_uri: goes_there
                 .then(|| here.unwrap_or_else(|| headers::text(&refer_request.to.uri))),
             ..OwnAddresses::default()
         },
-        from_number: named.from_number?,
-        display_name: None,
-        origin: CallOrigin::default(),
-        dtmf: "".into(),
-        phones: None,
         trunk: spec,
+        ..Dial::new(named.number, named.from_number?)
     })
 }

@@ -7,7 +7,7 @@
 
 use slotmap::SparseSecondaryMap;
 use tandem_model::{ForwardingReason, PhoneNumber, ReasonCode, TrunkId};
-use tandem_outbound::{Dial, OutboundRequest, OwnAddresses};
+use tandem_outbound::{Dial, OutboundRequest};
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -110,7 +110,7 @@ fn look_up(
     true
 }
 
-/// The call to the fallback number. `None` if this gateway cannot call over the trunk.
+/// The call to the fallback number. `None` if the trunk is missing, or its calls must not reach the caller's region.
 fn request(
     call: CallProfile<'_>,
     number: &PhoneNumber,
@@ -118,18 +118,10 @@ fn request(
     node: LocalNode<'_>,
 ) -> Option<OutboundRequest> {
     let catalog = node.services.plane.catalog_of(call.id.project());
-    let named = node.services.trunk_for(&catalog, trunk, number)?;
+    let router = node.services.outbound.router();
     let dial = Dial {
-        trunk_id: Some(named.trunk.id.clone()),
-        route: named.route,
-        trunk: named.trunk.spec.clone(),
-        number: named.number,
-        own: OwnAddresses::default(),
-        from_number: named.from_number?,
-        display_name: None,
         origin: origin::forwarded(call, ForwardingReason::NoAnswer),
-        dtmf: "".into(),
-        phones: None,
+        ..Dial::from_trunk(router.resolve(&catalog, trunk, number)?)?
     };
     let record = node.services.plane.calls().get(call.id)?;
     let mut request = second_leg::request(
@@ -147,7 +139,9 @@ fn request(
     // Several callers may wait in one room, and equal identities would replace each other.
     request.participant.identity =
         format!("{}_{}", request.participant.identity, request.call).into();
-    Some(request)
+    let may_be_here =
+        request.dial.route.is_some() || node.location().admit_outbound(&request).is_ok();
+    may_be_here.then_some(request)
 }
 
 /// Places the call, if the caller still waits.

@@ -311,6 +311,7 @@ pub(crate) fn place_with(
         dial: Dial {
             trunk_id: None,
             route: None,
+            same_carrier: Vec::new(),
             trunk: OutboundTrunkSpec {
                 address: callee.address().to_string().into(),
                 destination_country: country("DE"),

@@ -65,7 +65,7 @@ pub(super) struct Filter {
 }
 
 impl Filter {
-    /// Leaves out the times, the states and [`CallQuery::number`].
+    /// Leaves out the times, the states, the trunk and [`CallQuery::number`].
     pub(super) fn new(query: &CallQuery<'_>) -> Self {
         let mut filter = Self::default();
         filter.require_text("direction", query.direction.map_or("", Direction::name));
@@ -88,10 +88,6 @@ impl Filter {
         if !query.room.is_empty() {
             let condition = Condition::new("room = ?", [query.room.into()]);
             filter.add_key(Index::Room(storable(query.room)), condition);
-        }
-        if !query.trunk.is_empty() {
-            let condition = Condition::new("trunk_id = ?", [Value::key(query.trunk)]);
-            filter.add_key(Index::Trunk, condition);
         }
         filter.require_number(Party::To, &query.to, query.hides_numbers);
         filter.require_number(Party::From, &query.from, query.hides_numbers);
@@ -136,6 +132,21 @@ impl Filter {
     pub(super) fn require_name(&mut self, index: &'static str, column: &str, name: &str) {
         let condition = Condition::new(&format!("{column} = ?"), [Value::key(name)]);
         self.add_key(Index::Name(index), condition);
+    }
+
+    /// An empty id matches every call.
+    pub(super) fn require_trunk(&mut self, id: &str) {
+        if !id.is_empty() {
+            self.add_key(
+                Index::Trunk,
+                Condition::new("trunk_id = ?", [Value::key(id)]),
+            );
+        }
+    }
+
+    pub(super) fn require_failed_trunk(&mut self, id: &str) {
+        let word = format!(" {id} ");
+        self.require("instr(failed_trunks, ?) > 0", [word.as_str().into()]);
     }
 
     pub(super) fn require_project(&mut self, project: ProjectId) {

@@ -4,13 +4,14 @@ mod filter;
 mod walk;
 
 use std::collections::HashSet;
+use std::ops::Range;
 
 use tandem_call_log::{CallPosition, CallQuery, CallState};
 use tandem_model::{ProjectScope, Timestamp};
 
 use self::filter::{Filter, Party};
 use self::walk::{Matches, Walk, position};
-use super::{StoredCall, Table};
+use super::{StoredCall, Table, failovers};
 use crate::StoreError;
 use crate::sql::{Dialect, Sql};
 
@@ -39,6 +40,8 @@ pub struct Search {
     table: Table,
     /// A record must pass one of these.
     filters: Vec<Filter>,
+    /// The trunk at which a call must have ended or failed; empty for any.
+    trunk: String,
     /// In Unix nanoseconds.
     ended_since: u64,
     started_until: u64,
@@ -81,6 +84,7 @@ impl Search {
         Self {
             table,
             filters,
+            trunk: query.trunk.to_owned(),
             ended_since: query.since.map_or(0, |since| since.unix_nanos),
             started_until: until.map_or(u64::MAX, |until| until.unix_nanos),
             limit,
@@ -105,6 +109,7 @@ impl Search {
         Self {
             table,
             filters: vec![filter],
+            trunk: String::new(),
             ended_since: 0,
             started_until: u64::MAX,
             limit: 1,
@@ -154,10 +159,9 @@ impl Search {
         let started = first..self.started_until.saturating_add(1);
         let mut matches = Matches::new(self.limit);
         let mut stop = None;
-        for filter in &self.filters {
-            let mut filter = filter.clone();
+        for (mut filter, started) in self.filters_by_trunk(sql, &started)? {
             filter.require("ended_ns >= ?", [self.ended_since.into()]);
-            let walk = Walk::new(sql, self.table, &filter, started.clone(), &mut matches);
+            let walk = Walk::new(sql, self.table, &filter, started, &mut matches);
             // Requests that name a call by its Call-ID follow no token.
             match max_rows.filter(|_| !filter.has_name()) {
                 Some(max_rows) => stop = stop.max(walk.run_bounded(max_rows)?),
@@ -166,6 +170,29 @@ impl Search {
         }
         sql.commit()?;
         Ok(self.page(matches, stop))
+    }
+
+    /// The filters with the condition on the trunk, each with the starts that it can match. No index has the failed trunks of
+    /// calls, so these come last, when the page may be full already.
+    fn filters_by_trunk(
+        &self,
+        sql: &mut dyn Sql,
+        started: &Range<u64>,
+    ) -> Result<Vec<(Filter, Range<u64>)>, StoreError> {
+        let narrowed = |require: fn(&mut Filter, &str), started: Range<u64>| {
+            self.filters.iter().cloned().map(move |mut filter| {
+                require(&mut filter, &self.trunk);
+                (filter, started.clone())
+            })
+        };
+        let mut filters = Vec::from_iter(narrowed(Filter::require_trunk, started.clone()));
+        if !self.trunk.is_empty()
+            && let Some(span) = failovers::span(sql, &self.trunk)?
+        {
+            let started = started.start.max(span.start)..started.end.min(span.end);
+            filters.extend(narrowed(Filter::require_failed_trunk, started));
+        }
+        Ok(filters)
     }
 
     fn page(&self, matches: Matches, stop: Option<u64>) -> SearchPage {

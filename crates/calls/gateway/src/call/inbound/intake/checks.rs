@@ -1,7 +1,7 @@
 //! The checks that can refuse an INVITE for the state of the node or the settings of its rule, in their order.
 
 use tandem_call::Input;
-use tandem_dispatch::{BuiltInRule, Decision};
+use tandem_dispatch::{BuiltInRule, Decision, Verdict, emergency};
 use tandem_model::{DispatchRule, ReasonCode, Residency, RoutingPolicy};
 
 use super::{Intake, try_later};
@@ -9,6 +9,8 @@ use crate::call::CallContext;
 use crate::config::GatewayConfig;
 use crate::edge::call_shares::{Admission, Load, ShareRequest};
 use crate::panic_throttle::Culprit;
+use crate::record;
+use crate::services::Services;
 use crate::sip::evidence;
 use crate::sip::request::Refused;
 use crate::slot::Slot;
@@ -66,20 +68,49 @@ pub(super) struct Matched<'a> {
     pub(super) decision: &'a Decision,
     pub(super) rule: &'a DispatchRule,
     pub(super) asks_pin: bool,
-}
-
-impl Matched<'_> {
-    fn is_emergency(self) -> bool {
-        BuiltInRule::of(self.rule.id.as_str()) == Some(BuiltInRule::Emergency)
-    }
+    pub(super) is_emergency: bool,
 }
 
 impl Intake<'_> {
+    /// Whether a decision makes the INVITE an emergency call.
+    pub(super) fn is_emergency(&self, decision: &Decision, services: &Services) -> bool {
+        let Some(rule) = record::rule_of(decision) else {
+            return false;
+        };
+        if self.info.account.is_some() {
+            return BuiltInRule::of(rule.id.as_str()) == Some(BuiltInRule::Emergency);
+        }
+        rule.spec.forwards_to_dialled()
+            && emergency::is_from_pbx(
+                &services.plane.catalog_of(self.project()),
+                decision.trunk.as_deref(),
+                rule,
+                self.flow.peer.ip(),
+                &self.info.called,
+            )
+    }
+
+    /// Whether a PBX, whose password is not proved yet, would make an emergency call with this INVITE.
+    fn may_be_emergency_of_pbx(&self, services: &Services) -> bool {
+        if !emergency::is_short(&self.info.called) {
+            return false;
+        }
+        let matcher = services.plane.matcher_of(self.project());
+        let mut decision = matcher.evaluate(&self.attempt(None)).cloned();
+        if decision.verdict == Verdict::Challenge
+            && let Some(trunk) = decision.trunk.take()
+        {
+            decision = matcher.evaluate(&self.attempt(Some(&trunk.id))).cloned();
+        }
+        self.is_emergency(&decision, services)
+    }
+
     pub(super) fn check_before_matching(&self, cx: &CallContext<'_>) -> Checked {
         for (check, emergency) in CHECKS {
             if let Check::BeforeMatching(check) = check
                 && let Err(refused) = check(self, cx)
-                && (emergency == Emergency::Bound || !self.may_be_emergency(cx))
+                && (emergency == Emergency::Bound
+                    || !(self.may_be_emergency(cx) || self.may_be_emergency_of_pbx(cx.services)))
             {
                 return Err(refused);
             }
@@ -92,10 +123,9 @@ impl Intake<'_> {
         matched: Matched<'_>,
         cx: &mut CallContext<'_>,
     ) -> Checked {
-        let is_emergency = matched.is_emergency();
         for (check, emergency) in CHECKS {
             if let Check::AfterMatching(check) = check
-                && (emergency == Emergency::Bound || !is_emergency)
+                && (emergency == Emergency::Bound || !matched.is_emergency)
             {
                 check(self, matched, cx)?;
             }
@@ -143,7 +173,7 @@ fn check_regions(
 ) -> Checked {
     intake.info.residency = intake.regions(matched.decision, cx)?;
     intake.info.emergency = matched
-        .is_emergency()
+        .is_emergency
         .then(|| Box::new(evidence::of_emergency(intake.invite)));
     Ok(())
 }

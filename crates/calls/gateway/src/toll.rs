@@ -1,4 +1,4 @@
-//! Protection from toll fraud: allowed destinations and quotas, on every path that leads to a call.
+//! Protection from toll fraud: applies the [`TollPolicy`] on every path that leads to a call, and counts the call.
 //!
 //! Every outbound INVITE to a provider passes [`admit_outbound`] or [`admit_attempt`]. Redirections and transfers make a peer call a number,
 //! and have their own checks.
@@ -8,24 +8,16 @@
 //! the whole cluster, and must be awaited. The `admit_` functions count it without waiting, so a SIP thread can call
 //! them. An *attempt* is the try of one trunk of a route set.
 
-mod lent_carrier;
-pub(crate) mod operator_carrier;
-pub(crate) mod policy;
-
 use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ACCOUNTS_TRUNK, CallId, InboundTrunk, Project, ProjectState, ReasonCode};
+use tandem_model::{CallId, InboundTrunk, ReasonCode};
+use tandem_outbound::toll::{OperatorCarrier, TollPolicy, check_active, takes_header};
 use tandem_outbound::{OutboundRequest, TransferRequest};
-use tandem_sip_proto::locate::Destination;
 use tandem_telemetry::instruments;
 use tandem_usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
 
-pub(crate) use self::lent_carrier::{drops_inherited, takes_header};
-use self::operator_carrier::OperatorCarrier;
-use self::policy::TollPolicy;
 use crate::record;
 use crate::services::Services;
-use crate::sip::next_hop::destination;
 use crate::sip::request::Refused;
 use crate::stats::count_attempt;
 
@@ -46,25 +38,30 @@ pub(crate) async fn reserve_attempt(
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
     let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
-    check_request(&policy, request)?;
+    policy.check_request(request)?;
+    if request.earlier_invite().is_some() {
+        return usage.reroute(&request.call, &policy.budgets());
+    }
     usage.reserve(&request.call, &policy.budgets()).await
 }
 
-/// Checks a call over one trunk of its route set. Nothing is counted or recorded.
-pub(crate) fn check_attempt(
-    plane: &ControlPlane,
-    usage: &Usage,
-    request: &OutboundRequest,
-) -> Result<(), Denied> {
-    let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
-    check_request(&policy, request)?;
-    usage.check(&request.call, &policy.budgets())
+/// Takes over a call that another gateway has counted for its owner, so that only its next trunk counts it again.
+pub(crate) fn adopt(plane: &ControlPlane, usage: &Usage, request: &OutboundRequest) {
+    let mut budgets = TollPolicy::of_request(request, &plane.cluster_catalog()).budgets();
+    budgets.retain(|budget| !matches!(budget.owner, QuotaOwner::Trunk(_)));
+    usage.adopt(&request.call, &budgets);
+}
+
+/// Whether [`takes_header`] leaves out a field of a call.
+pub(crate) fn drops_inherited(request: &OutboundRequest, plane: &ControlPlane) -> bool {
+    let mut fields = request.inheritance.fields.iter();
+    fields.any(|(name, _)| !takes_header(request, &plane.catalog_of(request.call.project()), name))
 }
 
 /// Checks a call that goes on to another trunk of its route set, and counts it for that trunk.
 pub(crate) fn admit_attempt(services: &Services, request: &OutboundRequest) -> Result<(), Denied> {
     let policy = TollPolicy::of_request(request, &services.plane.cluster_catalog());
-    let destinations = check_request(&policy, request)?;
+    let destinations = policy.check_request(request)?;
     let usage = &services.usage;
     usage.reroute(&request.call, &policy.budgets())?;
     note_destinations(services, &request.owner, &request.call, &destinations);
@@ -77,7 +74,8 @@ pub(crate) fn check_destination(
     request: &OutboundRequest,
 ) -> Result<(), Denied> {
     let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
-    check_request(&policy, request)
+    policy
+        .check_request(request)
         .map(drop)
         .inspect_err(|denied| record_refusal(plane, request, denied))
 }
@@ -106,7 +104,7 @@ pub(crate) fn admit_outbound(
     }
     let plane = &services.plane;
     let policy = TollPolicy::of_request(request, &plane.cluster_catalog());
-    let admitted = check_request(&policy, request).and_then(|destinations| {
+    let admitted = policy.check_request(request).and_then(|destinations| {
         services.usage.admit(&request.call, &policy.budgets())?;
         note_destinations(services, &request.owner, &request.call, &destinations);
         Ok(())
@@ -114,19 +112,18 @@ pub(crate) fn admit_outbound(
     admitted.inspect_err(|denied| record_refusal(plane, request, denied))
 }
 
-/// Counts an inbound call for the quota of its trunk.
+/// Counts an inbound call for the quotas of its trunk and its project, unless it is an emergency call.
 pub(crate) fn admit_inbound(
     services: &Services,
     call: &CallId,
     trunk: Option<&InboundTrunk>,
     is_emergency: bool,
 ) -> Result<(), Refused> {
+    if is_emergency {
+        return Ok(());
+    }
     let routing = services.plane.cluster_routing();
-    let project = routing
-        .catalog()
-        .projects()
-        .get(call.project())
-        .filter(|_| !is_emergency);
+    let project = routing.catalog().projects().get(call.project());
     let of_trunk =
         trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
     let budgets = Vec::from_iter(
@@ -193,16 +190,6 @@ pub(crate) fn check_transfer(
     Ok((destination, budgets))
 }
 
-fn check_active(project: &Project) -> Result<(), Denied> {
-    match project.spec.state {
-        ProjectState::Active => Ok(()),
-        state @ (ProjectState::Suspended | ProjectState::Closed) => Err(Denied {
-            reason: ReasonCode::ProjectSuspended,
-            text: format!("the project is {}", state.name()),
-        }),
-    }
-}
-
 fn note_outcome(
     services: &Services,
     owner: &CallOwner,
@@ -240,63 +227,6 @@ fn note_destinations(
     }
 }
 
-/// Checks every field that a provider may route by, and returns the destinations.
-fn check_request(
-    policy: &TollPolicy<'_>,
-    request: &OutboundRequest,
-) -> Result<Vec<String>, Denied> {
-    let dial = &request.dial;
-    let own = &request.dial.own;
-    policy.check_project()?;
-    if dial.phones.is_some() {
-        // Registered phones cost nothing, whatever their numbers.
-        return policy
-            .check_key(&[Some(ACCOUNTS_TRUNK)])
-            .map(|()| Vec::new());
-    }
-    policy.check_trunk()?;
-    check_host(request)?;
-    let numbers = [Some(dial.number.as_str()), own.to_user.as_deref()]
-        .into_iter()
-        .flatten();
-    let custom_to = dial
-        .trunk
-        .headers
-        .literal
-        .iter()
-        .filter(|(name, _)| name.eq_ignore_ascii_case("To"))
-        .map(|(_, value)| value);
-    let addresses = own.request_uri.iter().chain(&own.to).chain(custom_to);
-    numbers
-        .map(|number| policy.check_number(number))
-        .chain(addresses.map(|address| policy.check_address(address.as_bytes())))
-        .filter_map(Result::transpose)
-        .collect()
-}
-
-/// Keeps an owner that is limited to some trunks from reaching another provider by the Request-URI.
-fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
-    let Some(uri) = request
-        .dial
-        .own
-        .request_uri
-        .as_deref()
-        .filter(|_| !request.owner.trunks.is_empty())
-    else {
-        return Ok(());
-    };
-    let trunk = destination(&request.dial.trunk);
-    if Destination::of_uri(uri)
-        .is_ok_and(|hop| hop.host.eq_ignore_ascii_case(&trunk.host) && hop.port == trunk.port)
-    {
-        return Ok(());
-    }
-    Err(Denied {
-        reason: ReasonCode::TrunkNotAllowed,
-        text: "the API key or token is limited to trunks: write the trunk's address in the Request-URI".to_owned(),
-    })
-}
-
 pub(crate) fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
     report(&request.call, &request.owner, denied);
     record_unplaced(plane, request, denied.reason, Vec::new());
@@ -309,6 +239,10 @@ pub(crate) fn record_unplaced(
     reason: ReasonCode,
     attempts: Vec<DialAttempt>,
 ) {
+    // The gateway that has passed the call on still has it.
+    if request.earlier_attempts().is_some() {
+        return;
+    }
     let mut entry = record::unplaced(request);
     record::steps::add_attempts(&mut entry, attempts);
     // Until it begins, a call that continues another one only has the regions of that call.

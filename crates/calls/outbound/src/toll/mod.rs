@@ -1,47 +1,58 @@
 //! The allowed destinations and the quotas that apply to one call. They come from its trunk, and from its *owner*: the
-//! API key or account that the call is placed for.
+//! API key or account that the call is placed for. Nothing is counted here, so the plan of a call and its gateway can
+//! both ask.
+
+mod lent_carrier;
+mod operator_carrier;
 
 use std::sync::Arc;
 
 use tandem_catalog::ClusterCatalog;
+use tandem_dispatch::destinations::host_and_port;
 use tandem_model::{
-    Account, AllowedDestinations, ApiKey, CountryCode, DialledNumber, InboundTrunk, PhoneNumber,
-    Project, ProjectId, ReasonCode, Role, TrunkId, TrunkOptions, UsageLimits, international,
-    international_prefix,
+    ACCOUNTS_TRUNK, Account, AllowedDestinations, ApiKey, CountryCode, DialledNumber, InboundTrunk,
+    OutboundTrunk, PhoneNumber, Project, ProjectId, ProjectState, ReasonCode, Role, TrunkId,
+    TrunkOptions, UsageLimits, international, international_prefix,
 };
-use tandem_outbound::OutboundRequest;
 use tandem_sip_proto::NameAddr;
+use tandem_sip_proto::locate::Destination;
 use tandem_usage::{Budget, CallOwner, Denied};
 
-use super::{check_active, lent_carrier};
+pub use self::lent_carrier::takes_header;
+pub use self::operator_carrier::OperatorCarrier;
+use crate::{OutboundRequest, OwnAddresses};
 
 /// The limits of a trunk and an owner together.
 #[derive(Clone)]
-pub(crate) struct TollPolicy<'a> {
+pub struct TollPolicy<'a> {
     /// `None` for a trunk inside the request, and for a call without a trunk.
-    pub(super) trunk: Option<&'a TrunkId>,
+    trunk: Option<&'a TrunkId>,
     /// The route set that has chosen the trunk.
-    pub(super) route_set: Option<&'a TrunkId>,
-    pub(super) options: Option<&'a TrunkOptions>,
-    pub(super) owner: &'a CallOwner,
+    route_set: Option<&'a TrunkId>,
+    options: Option<&'a TrunkOptions>,
+    owner: &'a CallOwner,
     /// The owner's account, as it is now.
-    pub(super) account: Option<Arc<Account>>,
+    account: Option<Arc<Account>>,
     /// The owner's API key, as it is now; `None` unless the log has it.
-    pub(super) key: Option<Arc<ApiKey>>,
+    key: Option<Arc<ApiKey>>,
     /// The country of national numbers.
-    pub(super) home: Option<CountryCode>,
+    home: Option<CountryCode>,
     /// The country of the calling number. Some providers read national numbers by it.
-    pub(super) caller_country: Option<CountryCode>,
+    caller_country: Option<CountryCode>,
     /// An emergency call is exempt from all lists of destinations and all quotas.
-    pub(super) is_emergency: bool,
+    is_emergency: bool,
     /// `None` for the default project.
-    pub(super) project: Option<Arc<Project>>,
+    project: Option<Arc<Project>>,
     /// Why the call must not use its lent trunk.
-    pub(super) carrier_refusal: Option<Denied>,
+    carrier_refusal: Option<Denied>,
+    /// The stored trunks to the host that the request has chosen.
+    same_carrier: Vec<Arc<OutboundTrunk>>,
 }
 
 impl<'a> TollPolicy<'a> {
-    pub(crate) fn of_request(request: &'a OutboundRequest, cluster: &ClusterCatalog) -> Self {
+    /// The limits of an outbound call.
+    #[must_use]
+    pub fn of_request(request: &'a OutboundRequest, cluster: &ClusterCatalog) -> Self {
         let catalog = &cluster.view_or_closed(request.call.project());
         let dial = &request.dial;
         let home = request.home_country(catalog);
@@ -62,16 +73,70 @@ impl<'a> TollPolicy<'a> {
             is_emergency: request.is_emergency,
             project: catalog.project().cloned(),
             carrier_refusal: lent_carrier::check(request, catalog).err(),
+            same_carrier: dial
+                .same_carrier
+                .iter()
+                .filter_map(|id| catalog.outbound_trunk(id).cloned())
+                .collect(),
         }
     }
 
-    pub(crate) fn budgets(&self) -> Vec<Budget> {
+    /// Checks a new call, in every field that a provider may route by, and returns its destinations.
+    ///
+    /// # Errors
+    /// [`Denied`], for any reason but a quota.
+    pub fn check_request(&self, request: &OutboundRequest) -> Result<Vec<String>, Denied> {
+        let dial = &request.dial;
+        let own = &dial.own;
+        self.check_project()?;
+        if dial.phones.is_some() {
+            // Registered phones cost nothing, whatever their numbers.
+            return self.check_key(&[Some(ACCOUNTS_TRUNK)]).map(|()| Vec::new());
+        }
+        self.check_trunk()?;
+        check_host(request)?;
+        // A dry run may name no callee.
+        let number = Some(dial.number.as_str())
+            .filter(|number| !number.is_empty() || *own != OwnAddresses::default());
+        let custom_to = dial
+            .trunk
+            .headers
+            .literal
+            .iter()
+            .filter(|(name, _)| name.eq_ignore_ascii_case("To"))
+            .map(|(_, value)| value);
+        let addresses = own.request_uri.iter().chain(&own.to).chain(custom_to);
+        let destinations = number
+            .into_iter()
+            .chain(own.to_user.as_deref())
+            .map(|number| self.check_number(number))
+            .chain(addresses.map(|address| self.check_address(address.as_bytes())))
+            .filter_map(Result::transpose)
+            .collect::<Result<_, _>>()?;
+        // Last, so that this reason says that the trunk would otherwise carry the call.
+        match self.trunk {
+            Some(id) if dial.trunk.is_paused() && !self.is_emergency => Err(Denied {
+                reason: ReasonCode::TrunkPaused,
+                text: format!("trunk {id} is paused"),
+            }),
+            Some(_) | None => Ok(destinations),
+        }
+    }
+
+    /// The quotas that the call counts for.
+    #[must_use]
+    pub fn budgets(&self) -> Vec<Budget> {
         if self.is_emergency {
             return Vec::new();
         }
         let of_trunk = self.trunk.and_then(|id| Budget::of_trunk(id, self.options));
+        let of_carrier = self
+            .same_carrier
+            .iter()
+            .filter_map(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
         of_trunk
             .into_iter()
+            .chain(of_carrier)
             .chain(Budget::of_key(&self.owner.key, self.key_limits().quota))
             .chain(self.account.as_deref().map(Budget::of_account))
             .chain(self.project.as_deref().map(Budget::of_project))
@@ -79,7 +144,10 @@ impl<'a> TollPolicy<'a> {
     }
 
     /// Checks that the project may place calls, and this one over its trunk. An emergency call passes a suspension.
-    pub(super) fn check_project(&self) -> Result<(), Denied> {
+    ///
+    /// # Errors
+    /// [`Denied`].
+    pub fn check_project(&self) -> Result<(), Denied> {
         if let Some(project) = self.project.as_deref().filter(|_| !self.is_emergency) {
             check_active(project)?;
         }
@@ -87,7 +155,10 @@ impl<'a> TollPolicy<'a> {
     }
 
     /// Checks that the owner may use the trunk. A disabled or deleted account may use none.
-    pub(super) fn check_trunk(&self) -> Result<(), Denied> {
+    ///
+    /// # Errors
+    /// [`Denied`].
+    pub fn check_trunk(&self) -> Result<(), Denied> {
         if let Some(id) = &self.owner.account
             && self
                 .account
@@ -104,7 +175,7 @@ impl<'a> TollPolicy<'a> {
     }
 
     /// Checks that the owner's API key may still place calls, over one of these trunks.
-    pub(super) fn check_key(&self, trunks: &[Option<&str>]) -> Result<(), Denied> {
+    fn check_key(&self, trunks: &[Option<&str>]) -> Result<(), Denied> {
         if let Some(key) = &self.key
             && !self.is_emergency
         {
@@ -126,7 +197,17 @@ impl<'a> TollPolicy<'a> {
     }
 
     /// Checks a number against every list, and returns its destination if it has one.
-    pub(super) fn check_number(&self, number: &str) -> Result<Option<String>, Denied> {
+    fn check_number(&self, number: &str) -> Result<Option<String>, Denied> {
+        for trunk in &self.same_carrier {
+            let checked = self.over(trunk).check_number(number);
+            checked.map_err(|Denied { reason, text }| Denied {
+                reason,
+                text: format!(
+                    "the request calls the carrier of trunk {}, and {text}",
+                    trunk.id
+                ),
+            })?;
+        }
         let number = international(number, international_prefix(self.options));
         let dialled = DialledNumber::new(&number, self.home);
         self.check_lists(&dialled)?;
@@ -142,8 +223,26 @@ impl<'a> TollPolicy<'a> {
         Ok(dialled.destination())
     }
 
-    /// Like [`Self::check_number`], for a URI or the value of a header such as To.
-    pub(super) fn check_address(&self, address: &[u8]) -> Result<Option<String>, Denied> {
+    /// The same policy with the lists of another trunk, which also decides how a number is read.
+    fn over<'t>(&self, trunk: &'t OutboundTrunk) -> TollPolicy<'t>
+    where
+        'a: 't,
+    {
+        TollPolicy {
+            trunk: Some(&trunk.id),
+            options: trunk.spec.options.as_deref(),
+            home: trunk.spec.home_country().or(self.home),
+            same_carrier: Vec::new(),
+            ..self.clone()
+        }
+    }
+
+    /// Checks the number in a URI, or in the value of a header such as To, against every list. Returns its destination if
+    /// it has one.
+    ///
+    /// # Errors
+    /// [`Denied`].
+    pub fn check_address(&self, address: &[u8]) -> Result<Option<String>, Denied> {
         number_in(address).map_or(Ok(None), |number| self.check_number(&number))
     }
 
@@ -182,7 +281,8 @@ impl<'a> TollPolicy<'a> {
     }
 
     /// The policy for a transfer of a caller that has dialled `called` over this trunk.
-    pub(crate) fn of_inbound(
+    #[must_use]
+    pub fn of_inbound(
         project: ProjectId,
         trunk: Option<&'a InboundTrunk>,
         called: &str,
@@ -201,11 +301,13 @@ impl<'a> TollPolicy<'a> {
             is_emergency: false,
             project: cluster.view_or_closed(project).project().cloned(),
             carrier_refusal: None,
+            same_carrier: Vec::new(),
         }
     }
 
     /// The same policy with the limits of another owner, for a further call. That is no emergency call.
-    pub(crate) fn with_owner(self, owner: &'a CallOwner, cluster: &ClusterCatalog) -> Self {
+    #[must_use]
+    pub fn with_owner(self, owner: &'a CallOwner, cluster: &ClusterCatalog) -> Self {
         Self {
             owner,
             key: key_of(owner, cluster),
@@ -213,6 +315,38 @@ impl<'a> TollPolicy<'a> {
             ..self
         }
     }
+}
+
+/// Checks that a project is neither suspended nor closed.
+///
+/// # Errors
+/// [`Denied`].
+pub fn check_active(project: &Project) -> Result<(), Denied> {
+    match project.spec.state {
+        ProjectState::Active => Ok(()),
+        state @ (ProjectState::Suspended | ProjectState::Closed) => Err(Denied {
+            reason: ReasonCode::ProjectSuspended,
+            text: format!("the project is {}", state.name()),
+        }),
+    }
+}
+
+/// Keeps an owner that is limited to some trunks from reaching another provider by the Request-URI.
+fn check_host(request: &OutboundRequest) -> Result<(), Denied> {
+    let uri = request.dial.own.request_uri.as_deref();
+    let Some(uri) = uri.filter(|_| !request.owner.trunks.is_empty()) else {
+        return Ok(());
+    };
+    let (host, port) = host_and_port(&request.dial.trunk.address);
+    if Destination::of_uri(uri)
+        .is_ok_and(|hop| hop.host.eq_ignore_ascii_case(host) && hop.port == port)
+    {
+        return Ok(());
+    }
+    Err(Denied {
+        reason: ReasonCode::TrunkNotAllowed,
+        text: "the API key or token is limited to trunks: write the trunk's address in the Request-URI".to_owned(),
+    })
 }
 
 fn key_of(owner: &CallOwner, cluster: &ClusterCatalog) -> Option<Arc<ApiKey>> {
@@ -234,7 +368,7 @@ fn check_trunks(allowed: &[String], ids: &[Option<&str>]) -> Result<(), Denied> 
 }
 
 /// [`number_of`] a URI, or of the value of a header such as To.
-pub(super) fn number_in(address: &[u8]) -> Option<String> {
+fn number_in(address: &[u8]) -> Option<String> {
     let named = NameAddr::parse(address)
         .ok()
         .filter(|_| address.contains(&b'<'));

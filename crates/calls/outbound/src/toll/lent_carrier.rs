@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use tandem_catalog::ProjectCatalog;
-use tandem_control_plane::ControlPlane;
 use tandem_model::{NumberBlock, OutboundTrunk, ReasonCode};
-use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_usage::Denied;
+
+use crate::{OutboundRequest, TransferRequest};
 
 /// The header fields that a call may add besides those with `X-`. None of them names the caller, or changes the route.
 const ALLOWED_HEADERS: [&str; 4] = ["Privacy", "Referred-By", "Replaces", "User-to-User"];
@@ -53,19 +53,10 @@ pub(super) fn check(request: &OutboundRequest, catalog: &ProjectCatalog) -> Resu
 
 /// Whether the trunk of a call takes an inherited header field. The caller has chosen it, so a lent trunk leaves it out,
 /// and does not refuse the call.
-pub(crate) fn takes_header(
-    request: &OutboundRequest,
-    catalog: &ProjectCatalog,
-    name: &str,
-) -> bool {
+#[must_use]
+pub fn takes_header(request: &OutboundRequest, catalog: &ProjectCatalog, name: &str) -> bool {
     let trunk = request.dial.trunk_id.as_ref();
     is_allowed(name) || !trunk.is_some_and(|id| catalog.is_lent(id))
-}
-
-/// Whether [`takes_header`] leaves out a field of a call.
-pub(crate) fn drops_inherited(request: &OutboundRequest, plane: &ControlPlane) -> bool {
-    let mut fields = request.inheritance.fields.iter();
-    fields.any(|(name, _)| !takes_header(request, &plane.catalog_of(request.call.project()), name))
 }
 
 /// Checks that a transfer names only its target. The headers of a URI would go into the carrier's INVITE (RFC 3261 §19.1.5).

@@ -7,33 +7,34 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_catalog::{ClusterCatalog, ProjectCatalog};
+use tandem_dispatch::destinations::first_hops;
 use tandem_dispatch::route_sets::{called_number, trunks_of};
 use tandem_model::{
     InboundTrunk, OutboundTrunk, OwnTrunks, PhoneNumber, ProjectId, ReasonCode, TrunkId,
 };
-use tandem_outbound::TransferRequest;
 use tandem_usage::{Budget, Denied};
 
-use super::lent_carrier;
-use super::policy::{TollPolicy, number_in};
-use crate::sip::next_hop::first_hop;
+use super::{TollPolicy, lent_carrier, number_in};
+use crate::TransferRequest;
 
 /// A carrier of the operator that is the peer of a project's call.
-pub(crate) struct OperatorCarrier {
+pub struct OperatorCarrier {
     /// The operator's outbound trunks that may lead to it. Empty for a carrier that only delivers calls.
     trunks: Vec<Arc<OutboundTrunk>>,
 }
 
 impl OperatorCarrier {
     /// `None` for a project's own trunk. A trunk that was withdrawn during the call still counts.
-    pub(crate) fn from_outbound_call(operator: &ProjectCatalog, trunk: &TrunkId) -> Option<Self> {
+    #[must_use]
+    pub fn from_outbound_call(operator: &ProjectCatalog, trunk: &TrunkId) -> Option<Self> {
         operator.outbound_trunk(trunk).map(|trunk| Self {
             trunks: vec![Arc::clone(trunk)],
         })
     }
 
     /// `None` for a project's own carrier. `at_peer` has the operator's outbound trunks at the caller's address.
-    pub(crate) fn from_inbound_call(
+    #[must_use]
+    pub fn from_inbound_call(
         cluster: &ClusterCatalog,
         project: ProjectId,
         trunk: Option<&TrunkId>,
@@ -74,7 +75,10 @@ impl OperatorCarrier {
     }
 
     /// Returns the quota of the first trunk that allows the target, unless the call's `policy` already has that quota.
-    pub(super) fn check_transfer(
+    ///
+    /// # Errors
+    /// [`Denied`], with the refusal of the last trunk.
+    pub fn check_transfer(
         &self,
         policy: &TollPolicy<'_>,
         transfer: &TransferRequest,
@@ -85,11 +89,8 @@ impl OperatorCarrier {
         for trunk in &self.trunks {
             let options = trunk.spec.options.as_deref();
             let over_trunk = TollPolicy {
-                trunk: Some(&trunk.id),
-                options,
-                home: trunk.spec.home_country().or(policy.home),
                 caller_country: policy.home,
-                ..policy.clone()
+                ..policy.over(trunk)
             };
             let checked = over_trunk
                 .check_address(transfer.to.as_bytes())
@@ -115,7 +116,10 @@ fn trunks_within(operator: &ProjectCatalog, inbound: &InboundTrunk) -> Vec<Trunk
     };
     operator
         .outbound_trunks()
-        .filter(|trunk| first_hop(&trunk.spec).host.parse().is_ok_and(is_listed))
+        .filter(|trunk| {
+            let hop = first_hops(&trunk.spec).next();
+            hop.is_some_and(|hop| hop.host.parse().is_ok_and(is_listed))
+        })
         .map(|trunk| trunk.id.clone())
         .collect()
 }

@@ -1,0 +1,383 @@
+//! The *plan* of an outbound call: its attempts in their order, each with its trunk and its gateway, and the obstacle of
+//! each one that is left out.
+//!
+//! The node that is asked for a call carries out the first attempt of its plan. The gateway plans again by its own
+//! knowledge, and after each failure. A dry run prints the plan. Nothing here waits, counts or sends.
+//!
+//! A trunk's *rate* is its limit of calls per second. A *line* is a trunk that one gateway registers at its provider.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tandem_catalog::{ClusterCatalog, ProjectCatalog};
+use tandem_consensus::NodeId;
+use tandem_dispatch::placement::{
+    DecidingNode, GatewayState, GatewayView, Placed, PlacementReason, PlacementRequest, Unplaced,
+    place,
+};
+use tandem_dispatch::residency::of_outbound;
+use tandem_model::{CallId, OutboundTrunk, ReasonCode, Residency, TrunkId};
+use tandem_usage::{Budget, Denied, QuotaOwner};
+
+use crate::OutboundRequest;
+use crate::lines::LineGateway;
+use crate::pacing::Rate;
+use crate::toll::TollPolicy;
+
+/// The point in the life of a call at which it is planned.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Stage {
+    /// The call has no gateway yet.
+    Placement,
+    /// The call is at its gateway, and has not begun.
+    FirstAttempt,
+    /// Another gateway has passed the call on. It goes nowhere else before its next INVITE, so it cannot circle.
+    Arrival,
+    /// The call has begun at this gateway, and a trunk has failed.
+    Failover,
+}
+
+/// The inputs of a plan that change from moment to moment.
+pub trait LiveState {
+    /// Whether a trunk is down, or its last calls have failed.
+    fn is_failing(&self, trunk: &OutboundTrunk) -> bool;
+
+    /// The gateway that has registered a trunk.
+    fn line(&self, trunk: &TrunkId) -> LineGateway;
+
+    /// Checks the budgets for which a call is not counted yet.
+    ///
+    /// # Errors
+    /// [`Denied`], with the first limit that is reached.
+    fn check_quotas(&self, call: &CallId, budgets: &[Budget]) -> Result<(), Denied>;
+
+    /// The distance of a gateway from the deciding node.
+    fn round_trip(&self, node: NodeId) -> Duration;
+}
+
+/// All that the plan of a call depends on, beside its request.
+pub struct Planner<'a> {
+    /// The settings of the cluster.
+    pub cluster: Arc<ClusterCatalog>,
+    /// Those of the call's project.
+    pub catalog: Arc<ProjectCatalog>,
+    /// All gateways.
+    pub gateways: Vec<GatewayView>,
+    /// The deciding node.
+    pub here: DecidingNode,
+    /// The health of trunks, and the usage.
+    pub state: &'a dyn LiveState,
+}
+
+/// The try of one trunk.
+pub struct Attempt {
+    /// The call over this trunk, with the regions that it then never leaves.
+    pub request: OutboundRequest,
+    /// The gateway, or why there is none.
+    pub placed: Placed,
+    /// `None` if only the order of the route set decides the attempt's place.
+    pub drawback: Option<Drawback>,
+    /// `None` unless the attempt is left out.
+    pub obstacle: Option<Obstacle>,
+}
+
+/// Why a trunk is only tried when no better one is left. The mildest is first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Drawback {
+    /// The regions of its country have no gateway, so the call would leave from another one.
+    FellBack,
+    /// It is a line that the call's gateway has not registered.
+    Unregistered,
+    /// It is down, or its last calls have failed.
+    Failing,
+    /// It is paused, which only an emergency call passes.
+    Paused,
+}
+
+impl Drawback {
+    /// The drawback in words.
+    #[must_use]
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::FellBack => "its region has no gateway",
+            Self::Unregistered => "not registered",
+            Self::Failing => "failing",
+            Self::Paused => "paused",
+        }
+    }
+}
+
+/// Why an attempt is left out.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Obstacle {
+    /// No gateway can make it.
+    NoGateway(Denied),
+    /// A setting forbids it.
+    Forbidden(Denied),
+    /// A quota is used up.
+    Quota(Denied),
+}
+
+impl Obstacle {
+    /// The refusal that a call with no other attempt gets.
+    #[must_use]
+    pub fn refusal(&self) -> &Denied {
+        let (Self::NoGateway(denied) | Self::Forbidden(denied) | Self::Quota(denied)) = self;
+        denied
+    }
+}
+
+/// The attempt that a call makes first, or else the one whose obstacle refuses the call.
+#[must_use]
+pub fn first_attempt(plan: &[Attempt]) -> Option<&Attempt> {
+    let possible = plan.iter().find(|attempt| attempt.obstacle.is_none());
+    possible.or(plan.first())
+}
+
+/// The regions that a new call never leaves: its own, its project's, and those of the most preferred trunk that may carry
+/// it. That trunk binds the call even while it is down or paused, so that no outage leads calls out of their regions.
+///
+/// Regions that have none in common with the others are left out here, and placement then finds no gateway.
+#[must_use]
+pub fn residency(request: &OutboundRequest, cluster: &ClusterCatalog) -> Residency {
+    let catalog = cluster.view_or_closed(request.call.project());
+    let own = narrowed(&request.residency, Some(catalog.residency()));
+    let of_trunk = |trunk| {
+        let wanted = placement_request(request, trunk, &own);
+        of_outbound(&catalog, wanted.trunk, wanted.country)
+    };
+    let trunks = trunks(request, &catalog);
+    let may_carry = |trunk: &Option<&OutboundTrunk>| {
+        let Some(request) = trunk.map(|trunk| request.over_trunk(trunk)) else {
+            return true;
+        };
+        let checked = TollPolicy::of_request(&request, cluster).check_request(&request);
+        !checked.is_err_and(|denied| denied.reason != ReasonCode::TrunkPaused)
+    };
+    let is_bound = |trunk| of_trunk(trunk).is_some_and(|regions| regions.is_restricted());
+    if !trunks.iter().copied().any(is_bound) {
+        return own;
+    }
+    let preferred = trunks.into_iter().find(may_carry);
+    narrowed(&own, preferred.and_then(of_trunk))
+}
+
+/// A trunk with its gateway, before its limits are checked. `trunk` is as in [`trunks`].
+struct Ranked<'a> {
+    trunk: Option<&'a OutboundTrunk>,
+    placed: Placed,
+    drawback: Option<Drawback>,
+}
+
+impl Planner<'_> {
+    /// The attempts of a call. Each is checked against its limits only when it is taken from the iterator, so a call pays
+    /// for no trunk that it does not reach.
+    pub fn plan<'p>(
+        &'p self,
+        request: &'p OutboundRequest,
+        stage: Stage,
+    ) -> impl Iterator<Item = Attempt> + 'p {
+        let trunks = trunks(request, &self.catalog).into_iter();
+        let mut ranked = Vec::from_iter(
+            trunks.map(|trunk| self.rank(request, trunk, &request.residency, stage)),
+        );
+        // The sort is stable, so priorities and weights decide among equals.
+        ranked.sort_by_key(|one| (one.placed.outcome.is_err(), one.drawback));
+        let has_begun = stage == Stage::Failover || request.earlier_invite().is_some();
+        // The first INVITE fixes the regions of a call, because its room and its copies may then be anywhere in them.
+        let mut fixed = has_begun.then(|| request.residency.clone());
+        ranked.into_iter().map(move |mut ranked| {
+            if let Some(regions) = fixed.as_ref().filter(|fixed| **fixed != request.residency) {
+                ranked = self.rank(request, ranked.trunk, regions, stage);
+            }
+            let attempt = self.attempt(request, ranked, fixed.as_ref());
+            if attempt.obstacle.is_none() {
+                fixed.get_or_insert_with(|| attempt.request.residency.clone());
+            }
+            attempt
+        })
+    }
+
+    /// The gateway of a call over its present trunk.
+    #[must_use]
+    pub fn place(&self, request: &OutboundRequest) -> Placed {
+        self.rank(request, None, &request.residency, Stage::Placement)
+            .placed
+    }
+
+    fn rank<'t>(
+        &self,
+        request: &OutboundRequest,
+        trunk: Option<&'t OutboundTrunk>,
+        residency: &Residency,
+        stage: Stage,
+    ) -> Ranked<'t> {
+        let wanted = placement_request(request, trunk, residency);
+        let line = wanted
+            .trunk
+            .map_or(LineGateway::Any, |id| self.state.line(id));
+        let holder = line.holder().filter(|node| self.is_ready(*node));
+        // The sender has chosen this gateway with knowledge that does not come with the request.
+        let was_sent_here = matches!(stage, Stage::FirstAttempt | Stage::Arrival)
+            && wanted.trunk == request.dial.trunk_id.as_ref();
+        let mut placed = self.place_at(&wanted, was_sent_here.then_some(self.here.node).or(holder));
+        if request.is_emergency && holder.is_some() && placed.outcome.is_err() {
+            // The provider may admit the call from another address, which is better than no attempt.
+            placed = self.place_at(&wanted, None);
+        }
+        let gateway = placed.outcome.as_ref().ok();
+        let has_fallen_back = gateway.is_some_and(|gateway| {
+            matches!(
+                gateway.reason,
+                PlacementReason::FellBack | PlacementReason::Nearest
+            )
+        });
+        let is_registered = match stage {
+            // Other calls wait for their line, because the operator prefers it.
+            Stage::Placement if !request.is_emergency => true,
+            Stage::Placement => {
+                line.holder().is_some() || trunk.is_none_or(|trunk| !trunk.spec.is_line())
+            }
+            Stage::FirstAttempt | Stage::Arrival | Stage::Failover => {
+                line == LineGateway::Any || line.holder() == gateway.map(|gateway| gateway.node)
+            }
+        };
+        let drawback = if trunk.is_some_and(|trunk| request.is_emergency && trunk.spec.is_paused())
+        {
+            Some(Drawback::Paused)
+        } else if trunk.is_some_and(|trunk| self.state.is_failing(trunk)) {
+            Some(Drawback::Failing)
+        } else if !is_registered {
+            Some(Drawback::Unregistered)
+        } else {
+            (has_fallen_back && !was_sent_here).then_some(Drawback::FellBack)
+        };
+        if stage == Stage::Arrival && gateway.is_some_and(|gateway| gateway.node != self.here.node)
+        {
+            placed.outcome = Err(Unplaced {
+                reason: ReasonCode::NoGateway,
+                text: "the trunk needs another gateway".to_owned(),
+            });
+        }
+        Ranked {
+            trunk,
+            placed,
+            drawback,
+        }
+    }
+
+    fn is_ready(&self, node: NodeId) -> bool {
+        let mut gateways = self.gateways.iter();
+        gateways.any(|one| one.node == node && matches!(one.state, GatewayState::Ready(_)))
+    }
+
+    /// Chooses among all gateways, unless the call can leave from `only` one.
+    fn place_at(&self, wanted: &PlacementRequest<'_>, only: Option<NodeId>) -> Placed {
+        let position = self.gateways.iter().position(|one| Some(one.node) == only);
+        let gateways = position.map_or(&self.gateways[..], |at| &self.gateways[at..=at]);
+        let round_trip = |node| self.state.round_trip(node);
+        place(&self.catalog, wanted, gateways, &self.here, round_trip)
+    }
+
+    fn attempt(
+        &self,
+        request: &OutboundRequest,
+        ranked: Ranked<'_>,
+        fixed: Option<&Residency>,
+    ) -> Attempt {
+        let mut request = match ranked.trunk {
+            Some(trunk) => request.over_trunk(trunk),
+            None => request.clone(),
+        };
+        let mut placed = ranked.placed;
+        let regions = narrowed(
+            fixed.unwrap_or(&request.residency),
+            request.residency_of_route(&self.catalog),
+        );
+        if let Some(fixed) = fixed.filter(|fixed| **fixed != regions)
+            && placed.outcome.is_ok()
+        {
+            request.residency = fixed.clone();
+            placed.outcome = Err(Unplaced {
+                reason: ReasonCode::OutsideRegions,
+                text: format!(
+                    "calls over this trunk never leave {regions}, and an earlier attempt has not bound the call to that"
+                ),
+            });
+        } else {
+            request.residency = regions;
+        }
+        let obstacle = match &placed.outcome {
+            Ok(_) => self.check_limits(&request).err(),
+            Err(Unplaced { reason, text }) => Some(Obstacle::NoGateway(Denied {
+                reason: *reason,
+                text: text.clone(),
+            })),
+        };
+        Attempt {
+            request,
+            placed,
+            drawback: ranked.drawback,
+            obstacle,
+        }
+    }
+
+    fn check_limits(&self, request: &OutboundRequest) -> Result<(), Obstacle> {
+        let policy = TollPolicy::of_request(request, &self.cluster);
+        policy.check_request(request).map_err(Obstacle::Forbidden)?;
+        let mut budgets = policy.budgets();
+        // A call above its trunk's rate waits in a queue.
+        if let Some(rate) = request.rate() {
+            let trunk = QuotaOwner::Trunk(rate.trunk);
+            for budget in budgets.iter_mut().filter(|budget| budget.owner == trunk) {
+                budget.quota.calls_per_second = Rate::LIFTED;
+            }
+        }
+        let checked = self.state.check_quotas(&request.call, &budgets);
+        checked.map_err(Obstacle::Quota)
+    }
+}
+
+/// The untried trunks of a call's route set. For any other call it has one `None`, which stands for the trunk in the request.
+fn trunks<'a>(
+    request: &OutboundRequest,
+    catalog: &'a ProjectCatalog,
+) -> Vec<Option<&'a OutboundTrunk>> {
+    let Some(route) = &request.dial.route else {
+        return vec![None];
+    };
+    let stored = route
+        .untried
+        .iter()
+        .filter_map(|id| catalog.outbound_trunk(id));
+    stored.map(|trunk| Some(&**trunk)).collect()
+}
+
+fn placement_request<'a>(
+    request: &'a OutboundRequest,
+    trunk: Option<&'a OutboundTrunk>,
+    residency: &'a Residency,
+) -> PlacementRequest<'a> {
+    let present = PlacementRequest {
+        trunk: request.dial.trunk_id.as_ref(),
+        country: request.country(),
+        region: request.region.as_ref(),
+        residency,
+        source_ip: request.source_ip(),
+        call: request.call.as_str(),
+    };
+    let route = request.dial.route.as_ref();
+    let requested = route.and_then(|route| route.overrides.destination_country);
+    trunk.map_or(present, |trunk| PlacementRequest {
+        trunk: Some(&trunk.id),
+        country: requested.or(trunk.spec.destination_country),
+        source_ip: trunk.spec.source_ip(),
+        ..present
+    })
+}
+
+/// `regions` stays as it is if `other` has none in common with it.
+fn narrowed(regions: &Residency, other: Option<Residency>) -> Residency {
+    let common = other.and_then(|other| regions.intersection(&other));
+    common.unwrap_or_else(|| regions.clone())
+}
