@@ -239,7 +239,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
 }
 
 /// The steps that `nightly` runs after `ci` and before [`NEWEST_SDKS`], by name.
-const NIGHTLY_STEPS: [(&str, &str); 8] = [
+const NIGHTLY_STEPS: [(&str, &str); 9] = [
     (
         "docs",
         "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
@@ -249,6 +249,10 @@ const NIGHTLY_STEPS: [(&str, &str); 8] = [
     ("api-fuzzer", "tests/fuzz/api"),
     ("feed", "tests/examples/nats/run"),
     ("seeds", "tests/cluster/simulation"),
+    (
+        "dry-runs",
+        "env SIM_SEEDS=1000 cargo test --quiet -p tandem-node --test scenarios dry_run_foretells",
+    ),
     // Only a release build has jemalloc.
     ("release-build", "cluster/packages/build"),
     (

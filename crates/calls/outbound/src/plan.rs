@@ -179,20 +179,29 @@ impl Planner<'_> {
     ) -> impl Iterator<Item = Attempt> + 'p {
         let trunks = trunks(request, &self.catalog).into_iter();
         let mut ranked = Vec::from_iter(
-            trunks.map(|trunk| self.rank(request, trunk, &request.residency, stage)),
+            trunks.map(|trunk| self.rank(request, trunk, &request.residency, stage, &self.here)),
         );
         // The sort is stable, so priorities and weights decide among equals.
         ranked.sort_by_key(|one| (one.placed.outcome.is_err(), one.drawback));
         let has_begun = stage == Stage::Failover || request.earlier_invite().is_some();
         // The first INVITE fixes the regions of a call, because its room and its copies may then be anywhere in them.
         let mut fixed = has_begun.then(|| request.residency.clone());
+        let mut here = self.here.clone();
         ranked.into_iter().map(move |mut ranked| {
-            if let Some(regions) = fixed.as_ref().filter(|fixed| **fixed != request.residency) {
-                ranked = self.rank(request, ranked.trunk, regions, stage);
+            let regions = fixed.as_ref().unwrap_or(&request.residency);
+            if *regions != request.residency || here.node != self.here.node {
+                ranked = self.rank(request, ranked.trunk, regions, stage, &here);
             }
             let attempt = self.attempt(request, ranked, fixed.as_ref());
-            if attempt.obstacle.is_none() {
+            if let (None, Ok(gateway)) = (&attempt.obstacle, &attempt.placed.outcome) {
                 fixed.get_or_insert_with(|| attempt.request.residency.clone());
+                // The gateway of one attempt decides about the next one.
+                if stage == Stage::Placement {
+                    here = DecidingNode {
+                        node: gateway.node,
+                        region: gateway.region.clone(),
+                    };
+                }
             }
             attempt
         })
@@ -201,8 +210,14 @@ impl Planner<'_> {
     /// The gateway of a call over its present trunk.
     #[must_use]
     pub fn place(&self, request: &OutboundRequest) -> Placed {
-        self.rank(request, None, &request.residency, Stage::Placement)
-            .placed
+        self.rank(
+            request,
+            None,
+            &request.residency,
+            Stage::Placement,
+            &self.here,
+        )
+        .placed
     }
 
     fn rank<'t>(
@@ -211,6 +226,7 @@ impl Planner<'_> {
         trunk: Option<&'t OutboundTrunk>,
         residency: &Residency,
         stage: Stage,
+        here: &DecidingNode,
     ) -> Ranked<'t> {
         let wanted = placement_request(request, trunk, residency);
         let line = wanted
@@ -220,10 +236,11 @@ impl Planner<'_> {
         // The sender has chosen this gateway with knowledge that does not come with the request.
         let was_sent_here = matches!(stage, Stage::FirstAttempt | Stage::Arrival)
             && wanted.trunk == request.dial.trunk_id.as_ref();
-        let mut placed = self.place_at(&wanted, was_sent_here.then_some(self.here.node).or(holder));
+        let only = was_sent_here.then_some(here.node).or(holder);
+        let mut placed = self.place_at(&wanted, only, here);
         if request.is_emergency && holder.is_some() && placed.outcome.is_err() {
             // The provider may admit the call from another address, which is better than no attempt.
-            placed = self.place_at(&wanted, None);
+            placed = self.place_at(&wanted, None, here);
         }
         let gateway = placed.outcome.as_ref().ok();
         let has_fallen_back = gateway.is_some_and(|gateway| {
@@ -252,8 +269,7 @@ impl Planner<'_> {
         } else {
             (has_fallen_back && !was_sent_here).then_some(Drawback::FellBack)
         };
-        if stage == Stage::Arrival && gateway.is_some_and(|gateway| gateway.node != self.here.node)
-        {
+        if stage == Stage::Arrival && gateway.is_some_and(|gateway| gateway.node != here.node) {
             placed.outcome = Err(Unplaced {
                 reason: ReasonCode::NoGateway,
                 text: "the trunk needs another gateway".to_owned(),
@@ -272,11 +288,16 @@ impl Planner<'_> {
     }
 
     /// Chooses among all gateways, unless the call can leave from `only` one.
-    fn place_at(&self, wanted: &PlacementRequest<'_>, only: Option<NodeId>) -> Placed {
+    fn place_at(
+        &self,
+        wanted: &PlacementRequest<'_>,
+        only: Option<NodeId>,
+        here: &DecidingNode,
+    ) -> Placed {
         let position = self.gateways.iter().position(|one| Some(one.node) == only);
         let gateways = position.map_or(&self.gateways[..], |at| &self.gateways[at..=at]);
         let round_trip = |node| self.state.round_trip(node);
-        place(&self.catalog, wanted, gateways, &self.here, round_trip)
+        place(&self.catalog, wanted, gateways, here, round_trip)
     }
 
     fn attempt(

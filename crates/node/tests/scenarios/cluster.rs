@@ -19,7 +19,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
-use tandem_test_kit::{Phone, TIMEOUT, talk_until, until};
+use tandem_sip_proto::Message;
+use tandem_test_kit::{Phone, TIMEOUT, response, talk_until, until};
 
 use crate::outbound::Provider;
 pub(crate) use crate::support::cluster::{Cluster, create_rule_everywhere, number, placement};
@@ -190,6 +191,16 @@ fn room_spans_gateways() {
     }
     wait_until_rooms_close(&cluster);
     cluster.kill(0);
+}
+
+/// A 200 to an INVITE, with audio at this port of the loopback address.
+pub(crate) fn accept(invite: &Message, port: u16) -> String {
+    let sdp = format!(
+        "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {port} RTP/AVP 0\r\n"
+    );
+    let fields = "Contact: <sip:127.0.0.1>\r\nContent-Type: application/sdp\r\n";
+    let length = format!("Content-Length: {}", sdp.len());
+    response(invite, "200 OK", ";tag=p", fields).replace("Content-Length: 0", &length) + &sdp
 }
 
 /// Places a call to the provider through a node.

@@ -38,6 +38,7 @@ fn text(message: &Message) -> String {
 struct Office {
     node: Node,
     carriers: [ScriptedAgent; 2],
+    trunks: [String; 2],
     pbx_trunk: String,
     set: String,
     _data: TempDir,
@@ -58,6 +59,7 @@ impl Office {
             pbx_trunk: create_trunk(&node, "CreateSIPInboundTrunk", &pbx),
             node,
             carriers,
+            trunks,
             _data: data,
         };
         let (status, rule) = office.create_rule(&[&office.pbx_trunk]);
@@ -216,5 +218,37 @@ fn late_music_on_hold_replaces_ours() {
         "the music of the PBX plays",
         &mut [&mut caller, &mut pbx],
         |phones| phones[0].louder(MUSIC, 1700.0) > 20.0 && phones[0].power(MUSIC) > 100_000.0,
+    );
+}
+
+#[test]
+fn emergency_call_of_a_pbx_passes_its_limits() {
+    let office = Office::start();
+    let limits = json!({"allowed_destinations": ["US"], "calls_per_day": 1});
+    let update = json!({"sip_trunk_id": office.pbx_trunk, "update": {"limits": limits}});
+    office.node.sip_api("UpdateSIPInboundTrunk", &update);
+    let carrier = &office.carriers[0];
+    let pbx = office.dial(DESK, DIALLED);
+    carrier.answer(&carrier.expect("INVITE"), 486, "busy", "");
+    pbx.expect_status(486);
+    for number in [DIALLED, "999"] {
+        office.dial(DESK, number).expect_status(403);
+    }
+
+    let mut pbx = office.dial(DESK, "911");
+    let invite = carrier.expect("INVITE");
+    assert!(text(&invite.0).starts_with("INVITE sip:911@"));
+    carrier.answer(&invite, 200, "answered", SDP);
+    pbx.answered(1);
+
+    // The same number is an ordinary one for a client of the API.
+    let update = json!({"sip_trunk_id": office.trunks[0], "update": {"limits": {"allowed_destinations": ["DE"]}}});
+    office.node.sip_api("UpdateSIPOutboundTrunk", &update);
+    let request =
+        json!({"sip_trunk_id": office.trunks[0], "sip_call_to": "911", "room_name": "meeting"});
+    let (_, error) = office.node.post(crate::toll_fraud::CREATE, &request);
+    assert_eq!(
+        error["meta"]["reason"], "destination-not-allowed",
+        "{error}"
     );
 }

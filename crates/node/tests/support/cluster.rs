@@ -284,6 +284,16 @@ impl Cluster {
         number(&self.status(node)?["revision"])
     }
 
+    /// Waits until every running node has what the node `source` has applied.
+    pub(crate) fn wait_for_changes_of(&self, source: usize) {
+        let revision = self.revision(source).expect("a revision");
+        for node in (0..self.nodes.len()).filter(|node| self.nodes[*node].is_some()) {
+            until("every node has the changes", || {
+                self.revision(node).filter(|at| *at >= revision)
+            });
+        }
+    }
+
     /// Returns the leader: the node that names itself in its status.
     pub(crate) fn leader(&self) -> Option<usize> {
         let alive = (0..self.nodes.len()).filter(|node| self.nodes[*node].is_some());
@@ -333,10 +343,5 @@ pub(crate) fn placement(
 pub(crate) fn create_rule_everywhere(cluster: &Cluster, rule: &Value) {
     let path = "/twirp/livekit.SIP/CreateSIPDispatchRule";
     twirp_write(cluster.http(0), path, rule);
-    let revision = cluster.revision(0).expect("a revision");
-    for node in 0..3 {
-        until("the rule is at every node", || {
-            cluster.revision(node).filter(|at| *at >= revision)
-        });
-    }
+    cluster.wait_for_changes_of(0);
 }

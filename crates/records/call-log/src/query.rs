@@ -194,13 +194,6 @@ impl CallQuery<'_> {
         // A search for a Call-ID that is built from a hidden number would test a guess.
         let sip_call_id =
             (!self.hides_numbers || !call.details.is_number_hidden).then_some(call.sip_call_id);
-        let trunk = call.verdict.and_then(|verdict| verdict.trunk.as_ref());
-        let tried = call
-            .details
-            .attempts
-            .iter()
-            .map(|attempt| attempt.trunk.as_ref());
-        let mut trunks = std::iter::once(trunk).chain(tried);
         let rule = call.verdict.and_then(|verdict| verdict.rule.as_ref());
         (self.states.is_empty() || self.states.contains(&call.state))
             && self
@@ -211,7 +204,7 @@ impl CallQuery<'_> {
             && self
                 .direction
                 .is_none_or(|direction| direction == call.direction)
-            && trunks.any(|trunk| is(self.trunk, trunk.map(TrunkId::as_str)))
+            && self.matches_trunk(call)
             && is(self.rule, rule.map(DispatchRuleId::as_str))
             && is(self.room, Some(call.room))
             && is(self.sip_call_id, sip_call_id)
@@ -220,16 +213,26 @@ impl CallQuery<'_> {
             && self.matches_numbers(call)
     }
 
-    fn matches_outcome(&self, call: &CallSummary<'_>) -> bool {
-        let has_status = |wanted: &RangeInclusive<u16>| {
+    /// At a trunk that the call has left, the status is that of its last attempt there.
+    fn matches_trunk(&self, call: &CallSummary<'_>) -> bool {
+        let is_wanted = |id: Option<&TrunkId>| id.is_some_and(|id| id.as_str() == self.trunk);
+        let last_trunk = call.verdict.and_then(|verdict| verdict.trunk.as_ref());
+        let mut attempts = call.details.attempts.iter();
+        let status = if self.trunk.is_empty() || is_wanted(last_trunk) {
             call.final_status
-                .is_some_and(|status| wanted.contains(&status))
+        } else if let Some(attempt) = attempts.rfind(|one| is_wanted(one.trunk.as_ref())) {
+            attempt.status
+        } else {
+            return false;
         };
+        let mut wanted = self.statuses.iter();
+        wanted.all(|wanted| status.is_some_and(|status| wanted.contains(&status)))
+    }
+
+    fn matches_outcome(&self, call: &CallSummary<'_>) -> bool {
         let is_poor = |max: f32| call.mos.is_some_and(|mos| mos <= max);
         let has_reason = |wanted| call.reason == Some(wanted) || call.notices.contains(&wanted);
-        self.statuses.as_ref().is_none_or(has_status)
-            && self.max_mos.is_none_or(is_poor)
-            && self.reason.is_none_or(has_reason)
+        self.max_mos.is_none_or(is_poor) && self.reason.is_none_or(has_reason)
     }
 
     fn matches_numbers(&self, call: &CallSummary<'_>) -> bool {

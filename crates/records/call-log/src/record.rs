@@ -156,17 +156,17 @@ impl CallRecord {
         self.verdict.as_ref()?.trunk.as_ref()
     }
 
-    /// The other trunks that the call has tried, each once. A route set only leaves a trunk that has failed the call.
+    /// The other trunks that the call has tried, each with its last status. A route set only leaves a trunk that has failed
+    /// the call.
     #[must_use]
-    pub fn failed_trunks(&self) -> Vec<&TrunkId> {
-        let tried = self.details.attempts.iter();
-        let mut trunks: Vec<_> = tried
-            .filter_map(|attempt| attempt.trunk.as_ref())
-            .filter(|trunk| Some(*trunk) != self.trunk())
-            .collect();
+    pub fn failed_trunks(&self) -> Vec<(&TrunkId, Option<u16>)> {
         // The attempts at the servers of one trunk follow each other.
-        trunks.dedup();
-        trunks
+        let by_trunk = self.details.attempts.chunk_by(|a, b| a.trunk == b.trunk);
+        by_trunk
+            .filter_map(<[_]>::last)
+            .filter_map(|attempt| Some((attempt.trunk.as_ref()?, attempt.status)))
+            .filter(|(trunk, _)| Some(*trunk) != self.trunk())
+            .collect()
     }
 
     /// The account of the phone that calls or is called.

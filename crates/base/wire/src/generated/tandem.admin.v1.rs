@@ -31,7 +31,8 @@ pub struct SipAccountInfo {
     /// The addresses and networks that may register and call. Empty for all.
     #[prost(string, repeated, tag = "9")]
     pub allowed_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The outside numbers that the account may call, as in SIPUsageLimits.
+    /// The outside numbers that the account may call, as in SIPUsageLimits. An account that gets an outbound trunk and
+    /// lists none is given that trunk's country.
     #[prost(string, repeated, tag = "16")]
     pub allowed_destinations: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The only region whose gateways accept the account's phones. Empty for all.
@@ -590,8 +591,8 @@ pub struct CountryRoute {
     /// In order of preference.
     #[prost(string, repeated, tag = "2")]
     pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// "fall_back" then tries the regions of the default route, "never_leave" keeps every part of a call in its own regions.
-    /// Empty means "fall_back".
+    /// "fall_back" then tries the regions of the default route, or the nearest region if there is no such route.
+    /// "never_leave" keeps every part of a call in its own regions. Empty means "fall_back".
     #[prost(string, tag = "3")]
     pub policy: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "4")]
@@ -2406,7 +2407,8 @@ pub struct CallStatsStep {
 /// The statistics of ended calls. A call counts at the time of its start. A mean is absent if no call has a value for it.
 #[derive(Clone, Copy, PartialEq, ::prost::Message)]
 pub struct CallStats {
-    /// Calls of a trunk or an account. Refused calls of strangers do not count.
+    /// Calls of a trunk or an account. Refused calls of strangers do not count. A trunk also counts the calls that it has
+    /// failed and that have gone on to another trunk.
     #[prost(uint64, tag = "1")]
     pub attempts: u64,
     #[prost(uint64, tag = "2")]
@@ -2787,6 +2789,7 @@ pub struct ListCallsRequest {
     /// A part of the called number or user.
     #[prost(string, tag = "6")]
     pub to: ::prost::alloc::string::String,
+    /// The call's trunk, or one that it has tried before. `final_status` is then the status at that trunk.
     #[prost(string, tag = "7")]
     pub trunk_id: ::prost::alloc::string::String,
     #[prost(string, tag = "8")]

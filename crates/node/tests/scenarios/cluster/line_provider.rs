@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use serde_json::{Value, json};
 use tandem_sip_proto::{HeaderName, Message};
-use tandem_test_kit::{Carrier, response, until};
+use tandem_test_kit::{Carrier, response};
 
 use super::Cluster;
 use crate::support::{post, twirp_write};
@@ -46,12 +46,7 @@ impl LineProvider {
         trunk["numbers"] = json!(["+4930111"]);
         let path = "/twirp/livekit.SIP/CreateSIPOutboundTrunk";
         let made = twirp_write(cluster.http(0), path, &json!({ "trunk": trunk }));
-        let revision = cluster.revision(0).expect("a revision");
-        for node in 0..3 {
-            until("the trunk is at every node", || {
-                cluster.revision(node).filter(|at| *at >= revision)
-            });
-        }
+        cluster.wait_for_changes_of(0);
         made["sip_trunk_id"].as_str().expect("an id").to_owned()
     }
 

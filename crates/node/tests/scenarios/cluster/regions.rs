@@ -79,12 +79,7 @@ fn call_over_a_lent_trunk_leaves_from_the_region_of_its_lender() {
     ));
     run("project create ann --numbers +81355550123 --carriers tokyo");
     run("region route set JP --regions region-2 --never-leave");
-    let revision = cluster.revision(0).expect("a revision");
-    for node in 1..3 {
-        until("every node has the route", || {
-            cluster.revision(node).filter(|at| *at >= revision)
-        });
-    }
+    cluster.wait_for_changes_of(0);
     until("the gateway is known", || placement(&cluster, 0, "JP")?.0);
 
     let explained = run("region explain --trunk tokyo --project ann -o json");

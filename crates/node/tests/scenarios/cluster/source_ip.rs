@@ -7,8 +7,8 @@ use tandem_rtp_proto::Codec;
 use tandem_sip_proto::Message;
 use tandem_test_kit::{RtpPeer, SipSocket, response, until, wait_until};
 
-use super::Cluster;
 use super::line_provider::dial;
+use super::{Cluster, accept};
 use crate::support::{Node, twirp_write, write_node_config};
 use crate::trunk_monitoring::{registering, scripted_carrier, senders, trunk};
 
@@ -29,16 +29,6 @@ fn restart_with(cluster: &mut Cluster, node: usize, ip: IpAddr) {
     let section = format!("[sip]\nfloating_ips = [\"{ip}\"]\n");
     std::fs::write(path, config.replace("[sip]\n", &section)).expect("written");
     cluster.restart(node);
-}
-
-/// A 200 to an INVITE, with audio at this port of the loopback address.
-fn accept(invite: &Message, port: u16) -> String {
-    let sdp = format!(
-        "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {port} RTP/AVP 0\r\n"
-    );
-    let fields = "Contact: <sip:127.0.0.1>\r\nContent-Type: application/sdp\r\n";
-    let length = format!("Content-Length: {}", sdp.len());
-    response(invite, "200 OK", ";tag=p", fields).replace("Content-Length: 0", &length) + &sdp
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod application_faults;
 mod catalog_budgets;
 mod customer;
 mod destinations;
+mod dry_runs;
 mod every_method;
 mod failover;
 mod inbound;

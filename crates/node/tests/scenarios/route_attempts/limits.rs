@@ -91,3 +91,59 @@ fn request_cannot_choose_the_host() {
         assert_eq!(status, 400, "{error}");
     }
 }
+
+#[test]
+fn paused_trunk_is_skipped_and_keeps_its_calls() {
+    let testbed = Testbed::start("", &[json!({}), json!({})]);
+    let node = &testbed.node;
+    let pause = |is_paused: bool| {
+        let update = json!({"sip_trunk_id": testbed.trunks[0], "update": {"paused": is_paused}});
+        node.sip_api("UpdateSIPOutboundTrunk", &update);
+    };
+    testbed.place(&json!({"room_name": "running"}));
+    testbed.accept(0);
+    pause(true);
+    testbed.place(&Value::Null);
+    testbed.refuse(1, 486);
+    assert_eq!(ended(node, 1)["trunk_id"], testbed.trunks[1]);
+    let (_, error) = node.post(CREATE, &call(&testbed.trunks[0], NUMBER));
+    assert_eq!(error["meta"]["reason"], "trunk-paused", "{error}");
+    assert!(testbed.carriers[0].socket.try_receive_datagram().is_none());
+
+    pause(false);
+    testbed.place(&Value::Null);
+    testbed.refuse(0, 486);
+}
+
+#[test]
+fn trunk_inside_a_request_meets_the_limits_of_its_host() {
+    let limits = json!({"limits": {"allowed_destinations": ["US"], "calls_per_day": 1}});
+    let testbed = Testbed::start("", &[limits, json!({})]);
+    let port = testbed.carriers[0].address.port();
+    let inline = |host: &str, number: &str| {
+        let trunk = json!({"hostname": format!("{host}:{port}")});
+        let request = json!({"trunk": trunk, "sip_call_to": number, "sip_number": "+15550100", "room_name": "meeting"});
+        testbed.node.post(CREATE, &request).1
+    };
+    for host in ["127.0.0.1", "localhost"] {
+        let error = inline(host, "+5371234567");
+        assert_eq!(
+            error["meta"]["reason"], "destination-not-allowed",
+            "{error}"
+        );
+    }
+    inline("127.0.0.1", NUMBER);
+    testbed.refuse(0, 486);
+    assert_eq!(
+        inline("127.0.0.1", NUMBER)["meta"]["reason"],
+        "calls-per-day"
+    );
+    let (_, error) = testbed.node.post(CREATE, &call(&testbed.trunks[0], NUMBER));
+    assert_eq!(error["meta"]["reason"], "calls-per-day");
+
+    // Another stored trunk to the same host keeps its own limits.
+    let (status, placed) = testbed
+        .node
+        .post(CREATE, &call(&testbed.trunks[1], "+5371234567"));
+    assert_eq!(status, 200, "{placed}");
+}

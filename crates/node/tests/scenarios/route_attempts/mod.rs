@@ -3,6 +3,8 @@
 mod carrier;
 mod limits;
 mod outages;
+mod regions;
+mod statistics;
 
 use std::net::SocketAddr;
 use std::time::Duration;

@@ -1,7 +1,7 @@
 -- The attempts at a trunk after which the call has gone on to another trunk. They are among its attempts.
 ALTER TABLE stats ADD COLUMN IF NOT EXISTS failovers BIGINT NOT NULL DEFAULT 0;
 
--- The ids of the trunks that a call has tried before its last one, each between spaces.
+-- The trunks that a call has tried before its last one, each between spaces, as "id:status". The status 0 means no response.
 ALTER TABLE calls ADD COLUMN IF NOT EXISTS failed_trunks TEXT;
 ALTER TABLE refused_calls ADD COLUMN IF NOT EXISTS failed_trunks TEXT;
 

@@ -75,9 +75,10 @@ fn other_parties(record: &CallRecord) -> Option<Value> {
 }
 
 fn failed_trunks(record: &CallRecord) -> Option<Value> {
-    list(&Vec::from_iter(
-        record.failed_trunks().into_iter().map(TrunkId::as_str),
-    ))
+    let word =
+        |(trunk, status): (&TrunkId, Option<u16>)| format!("{trunk}:{}", status.unwrap_or(0));
+    let words = Vec::from_iter(record.failed_trunks().into_iter().map(word));
+    list(&Vec::from_iter(words.iter().map(String::as_str)))
 }
 
 fn notices(record: &CallRecord) -> Option<Value> {

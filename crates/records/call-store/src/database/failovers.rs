@@ -20,7 +20,7 @@ pub(super) fn note<'a>(
     let mut spans = BTreeMap::new();
     for StoredCall { record, origin, .. } in calls {
         let started = record.times.started.unix_nanos;
-        for trunk in record.failed_trunks() {
+        for (trunk, _) in record.failed_trunks() {
             let span = spans
                 .entry((trunk.as_str(), *origin))
                 .or_insert([started; 2]);

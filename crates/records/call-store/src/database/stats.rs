@@ -84,7 +84,7 @@ impl StatsChanges {
                     .or_default()
                     .add(sums.counted_in(dimension).values());
             }
-            for trunk in call.record.failed_trunks() {
+            for (trunk, _) in call.record.failed_trunks() {
                 let group = Group::of_failed_trunk(&call.record, trunk);
                 totals
                     .entry((group, call.origin, minute))

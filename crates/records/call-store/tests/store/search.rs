@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_call_log::{CallQuery, CallRecord};
+use tandem_call_log::{CallQuery, CallRecord, DialAttempt};
 use tandem_call_store::{Search, Table};
 use tandem_model::{ProjectScope, RoomName, Timestamp};
 use tandem_test_kit::{PostgresServer, until_async};
@@ -12,6 +12,7 @@ use crate::support::{Node, with_both_databases};
 
 with_both_databases!(
     bounded_search_finds_every_match,
+    attempts_are_found_at_their_trunk,
     room_is_found_by_its_index,
     damaged_row_does_not_end_the_list,
 );
@@ -88,6 +89,46 @@ async fn bounded_search_finds_every_match(node: Node) {
         assert!(pages.len() >= 9, "{pages:?}");
     }
     assert_eq!(pages(&node, &with_number("+49300000007"), 2).await, [[7]]);
+}
+
+async fn attempts_are_found_at_their_trunk(node: Node) {
+    let (last, first) = (trunk(1), trunk(2));
+    for (number, status) in [(1, Some(503)), (2, Some(408)), (3, None)] {
+        let mut record = failed(number, 486);
+        let attempt = |trunk, status| DialAttempt {
+            started: record.times.started,
+            trunk: Some(trunk),
+            target: "192.0.2.1:5060".into(),
+            status,
+        };
+        let attempts = [
+            attempt(first.clone(), status),
+            attempt(last.clone(), Some(486)),
+        ];
+        record.details.attempts = attempts.into();
+        node.end(&record);
+    }
+    node.end(&failed(4, 486));
+    for (trunk, statuses, expected) in [
+        (&first, None, &[3, 2, 1][..]),
+        (&first, Some(503..=503), &[1]),
+        (&first, Some(400..=499), &[2]),
+        (&first, Some(486..=486), &[]),
+        (&last, Some(486..=486), &[4, 3, 2, 1]),
+        (&last, Some(503..=503), &[]),
+    ] {
+        let query = CallQuery {
+            trunk: trunk.as_str(),
+            statuses,
+            ..CallQuery::default()
+        };
+        assert_eq!(
+            pages(&node, &query, 2).await.concat(),
+            expected,
+            "{trunk} {:?}",
+            query.statuses
+        );
+    }
 }
 
 async fn room_is_found_by_its_index(node: Node) {

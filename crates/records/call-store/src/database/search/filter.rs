@@ -1,5 +1,7 @@
 //! The conditions of a search, and the indexes that can serve them.
 
+use std::ops::RangeInclusive;
+
 use tandem_call_log::{CallQuery, Direction};
 use tandem_model::ProjectId;
 
@@ -65,7 +67,7 @@ pub(super) struct Filter {
 }
 
 impl Filter {
-    /// Leaves out the times, the states, the trunk and [`CallQuery::number`].
+    /// Leaves out the times, the states, the trunk, the statuses and [`CallQuery::number`].
     pub(super) fn new(query: &CallQuery<'_>) -> Self {
         let mut filter = Self::default();
         filter.require_text("direction", query.direction.map_or("", Direction::name));
@@ -74,10 +76,6 @@ impl Filter {
         if let Some(reason) = query.reason {
             let values = [reason.code().into(), format!(" {reason} ").as_str().into()];
             filter.require("(reason = ? OR instr(notices, ?) > 0)", values);
-        }
-        if let Some(statuses) = &query.statuses {
-            let limits = [statuses.start(), statuses.end()].map(|status| u64::from(*status).into());
-            filter.require("final_status BETWEEN ? AND ?", limits);
         }
         if let Some(mos) = query.max_mos {
             filter.require("mos <= ?", [Value::Real(mos.into())]);
@@ -134,8 +132,12 @@ impl Filter {
         self.add_key(Index::Name(index), condition);
     }
 
-    /// An empty id matches every call.
-    pub(super) fn require_trunk(&mut self, id: &str) {
+    /// The last trunk of a call, with its final status. An empty id matches every trunk.
+    pub(super) fn require_trunk(&mut self, id: &str, statuses: Option<&RangeInclusive<u16>>) {
+        if let Some(statuses) = statuses {
+            let limits = [statuses.start(), statuses.end()].map(|status| u64::from(*status).into());
+            self.require("final_status BETWEEN ? AND ?", limits);
+        }
         if !id.is_empty() {
             self.add_key(
                 Index::Trunk,
@@ -144,8 +146,17 @@ impl Filter {
         }
     }
 
-    pub(super) fn require_failed_trunk(&mut self, id: &str) {
-        let word = format!(" {id} ");
+    /// `statuses` is one status, or all of one class.
+    pub(super) fn require_failed_trunk(
+        &mut self,
+        id: &str,
+        statuses: Option<&RangeInclusive<u16>>,
+    ) {
+        let word = match statuses.map(|statuses| (statuses.start(), statuses.end())) {
+            None => format!(" {id}:"),
+            Some((first, last)) if first == last => format!(" {id}:{first} "),
+            Some((first, _)) => format!(" {id}:{}", first / 100),
+        };
         self.require("instr(failed_trunks, ?) > 0", [word.as_str().into()]);
     }
 

@@ -4,7 +4,7 @@ mod filter;
 mod walk;
 
 use std::collections::HashSet;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use tandem_call_log::{CallPosition, CallQuery, CallState};
 use tandem_model::{ProjectScope, Timestamp};
@@ -42,6 +42,8 @@ pub struct Search {
     filters: Vec<Filter>,
     /// The trunk at which a call must have ended or failed; empty for any.
     trunk: String,
+    /// The status at that trunk.
+    statuses: Option<RangeInclusive<u16>>,
     /// In Unix nanoseconds.
     ended_since: u64,
     started_until: u64,
@@ -85,6 +87,7 @@ impl Search {
             table,
             filters,
             trunk: query.trunk.to_owned(),
+            statuses: query.statuses.clone(),
             ended_since: query.since.map_or(0, |since| since.unix_nanos),
             started_until: until.map_or(u64::MAX, |until| until.unix_nanos),
             limit,
@@ -110,6 +113,7 @@ impl Search {
             table,
             filters: vec![filter],
             trunk: String::new(),
+            statuses: None,
             ended_since: 0,
             started_until: u64::MAX,
             limit: 1,
@@ -179,9 +183,10 @@ impl Search {
         sql: &mut dyn Sql,
         started: &Range<u64>,
     ) -> Result<Vec<(Filter, Range<u64>)>, StoreError> {
-        let narrowed = |require: fn(&mut Filter, &str), started: Range<u64>| {
+        type Require = fn(&mut Filter, &str, Option<&RangeInclusive<u16>>);
+        let narrowed = |require: Require, started: Range<u64>| {
             self.filters.iter().cloned().map(move |mut filter| {
-                require(&mut filter, &self.trunk);
+                require(&mut filter, &self.trunk, self.statuses.as_ref());
                 (filter, started.clone())
             })
         };

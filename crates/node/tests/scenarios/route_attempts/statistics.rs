@@ -1,0 +1,66 @@
+//! Each attempt counts at its own trunk, and each call once.
+
+use serde_json::{Value, json};
+use tandem_test_kit::until;
+
+use super::{ADMIN, Testbed};
+use crate::hostile::ended;
+
+#[test]
+fn refused_attempts_count_at_their_trunk() {
+    let testbed = Testbed::start("", &[json!({}), json!({})]);
+    let node = &testbed.node;
+    // Every third call is answered at once, so that the first trunk is never taken for a failing one.
+    for count in 1..=12 {
+        testbed.place(&Value::Null);
+        let carrier = usize::from(count % 3 != 0);
+        if carrier == 1 {
+            testbed.refuse(0, 503);
+        }
+        testbed.accept(carrier);
+        node.post(
+            "/twirp/livekit.RoomService/DeleteRoom",
+            &json!({"room": "meeting"}),
+        );
+        let bye = testbed.carriers[carrier].expect("BYE");
+        testbed.carriers[carrier].answer(&bye, 200, "answered", "");
+        ended(node, count);
+    }
+    let ask = |method: &str, request: Value| node.post(&format!("{ADMIN}/{method}"), &request).1;
+    let by_trunk = until("all calls are counted", || {
+        let stats = ask("GetCallStats", json!({"by": "trunk"}));
+        (stats["total"]["stats"]["answered"] == "12").then_some(stats)
+    });
+    assert_eq!(by_trunk["total"]["stats"]["attempts"], "12");
+    let groups = by_trunk["groups"].as_array().expect("groups").iter();
+    let counts = groups.map(|group| {
+        json!([
+            group["key"],
+            group["stats"]["attempts"],
+            group["stats"]["answered"]
+        ])
+    });
+    let [first, second] = &testbed.trunks[..] else {
+        panic!("two trunks")
+    };
+    assert_eq!(
+        Value::from_iter(counts),
+        json!([[first, "12", "4"], [second, "8", "8"]])
+    );
+    let asr = ask("GetCallStats", json!({"trunk_id": first}))["total"]["stats"]["asr"].as_f64();
+    assert_eq!(asr.map(|asr| format!("{asr:.2}")).as_deref(), Some("0.33"));
+
+    for (filter, count) in [
+        (json!({"trunk_id": first}), 12),
+        (json!({"trunk_id": first, "final_status": 503}), 8),
+        (json!({"trunk_id": second}), 8),
+        (json!({"trunk_id": second, "final_status": 503}), 0),
+    ] {
+        let calls = ask("ListCalls", filter.clone());
+        assert_eq!(
+            calls["calls"].as_array().map(Vec::len),
+            Some(count),
+            "{filter}"
+        );
+    }
+}
