@@ -395,7 +395,7 @@ fn placement_explanation() {
     );
     assert_eq!(
         request.body,
-        json!({"country": "FR", "region": "", "call_id": "", "trunk_id": "", "rule_id": "", "agent_name": ""})
+        json!({"country": "FR", "region": "", "call_id": "", "trunk_id": "", "rule_id": "", "agent_name": "", "to": "", "from": ""})
     );
     assert_eq!(
         printed,

@@ -250,8 +250,13 @@ impl Calls {
         let is_unlisted = |id: &&TrunkId| !allowed.iter().any(|one| one == id.as_str());
         let catalog = self.plane.catalog();
         let trunks = catalog.outbound_targets_of_number(from);
+        let is_paused = |id| {
+            catalog
+                .outbound_trunk(id)
+                .is_some_and(|trunk| trunk.spec.is_paused())
+        };
         // `false` sorts before `true`, so this is the first trunk on the key's list, or else the first of all.
-        let chosen = trunks.min_by_key(is_unlisted);
+        let chosen = trunks.min_by_key(|id| (is_unlisted(id), is_paused(*id)));
         chosen.cloned().ok_or_else(|| {
             let text = format!(
                 "From is {:.40?}, which no outbound trunk lists: add it to the numbers of one",
@@ -279,7 +284,11 @@ impl Calls {
             .filter(|trunk| !needs_tls || trunk.spec.transport == SipTransport::Tls)
             .min_by_key(|trunk| {
                 let is_listed = allowed.iter().any(|one| one == trunk.id.as_str());
-                (!is_listed, !self.may_show(&trunk.id, from))
+                (
+                    !is_listed,
+                    !self.may_show(&trunk.id, from),
+                    trunk.spec.is_paused(),
+                )
             });
         chosen.cloned().ok_or_else(|| {
             let tls = if needs_tls { " with TLS" } else { "" };

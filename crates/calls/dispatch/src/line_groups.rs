@@ -1,8 +1,8 @@
-//! Finds the lines that must be registered by the same gateway. A *line* is an outbound trunk that registers at its
+//! Finds the lines that should be registered by the same gateway. A *line* is an outbound trunk that registers at its
 //! provider. Its *reserves* are the other lines that a route set tries for the same call.
 //!
-//! All attempts of a call leave from one gateway, and a provider only admits calls from the address that has
-//! registered. So a line and its reserves must be at one gateway. The groups are made in two steps:
+//! A provider only admits calls from the address that has registered. So a call fails over fastest if a line and its
+//! reserves are at one gateway. The groups are made in two steps:
 //!
 //! 1. `related_lines` collects the lines that are connected by common routes. Unrelated lines may be at any gateways.
 //! 2. `deal` splits each collection into as many groups as possible, so that they can spread over the gateways. If it

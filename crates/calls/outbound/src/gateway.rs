@@ -9,16 +9,17 @@ use futures::FutureExt as _;
 use futures::future::{BoxFuture, Shared};
 use tandem_dispatch::placement::GatewayState;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{CallId, EndCause, ReasonCode};
+use tandem_model::{CallId, ReasonCode};
 use tandem_tasks::lock;
 use tandem_usage::Denied;
 
 use crate::hand_over::settle_at;
-use crate::pass_on::PassedCalls;
+use crate::passed_calls::PassedCalls;
 use crate::{
     CallChange, CallFailed, MoveError, MoveRequest, NotTaken, OutboundRequest, PlacedCall,
     SaveOutcome, ScriptOutcome, ScriptRefusal, ScriptRequest, SensitiveInputChange,
-    SensitiveInputError, SensitiveInputOutcome, TransferError, TransferRequest, Transferred,
+    SensitiveInputError, SensitiveInputOutcome, Settlement, TransferError, TransferRequest,
+    Transferred,
 };
 
 /// The time for which a placed call is remembered by its id.
@@ -90,15 +91,6 @@ pub trait Originate: Send + Sync + 'static {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("the gateway is too busy to end the call")]
 pub struct GatewayBusy;
-
-/// The decision on one of several calls that ring for one answer.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Settlement {
-    /// The call was answered first, and enters the room.
-    Connect,
-    /// The call ends, whether it is answered or not. The cause is that with which its caller has ended.
-    End(ReasonCode, EndCause),
-}
 
 /// A call that has begun.
 pub struct Begun {

@@ -25,6 +25,7 @@ mod metrics;
 mod outcome;
 pub mod pacing;
 mod pass_on;
+mod passed_calls;
 mod place;
 pub mod plan;
 mod relocate;
@@ -44,10 +45,10 @@ mod trunk_health;
 mod trunk_route;
 
 pub use forwarding::forwarded;
-pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate, Settlement};
+pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate};
 pub use metrics::{CallPlaced, PlacementMetrics};
-pub use outcome::PlaceError;
-pub use pass_on::{EarlierAttempts, EarlierInvite, PassedCall};
+pub use outcome::{PlaceError, Settlement};
+pub use pass_on::PassedCall;
 pub use place::{MAX_TRIES, Outbound};
 pub use relocate::{MoveError, MoveRequest};
 pub use request::{
@@ -66,7 +67,7 @@ pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
 pub use trunk_choice::{ChosenTrunk, Refusals, TrunkChooser};
 pub use trunk_health::{TrunkFailure, TrunkHealth};
-pub use trunk_route::{NamedTrunk, TrunkRoute, TrunkRouter};
+pub use trunk_route::{EarlierAttempts, EarlierInvite, NamedTrunk, TrunkRoute, TrunkRouter};
 
 #[cfg(test)]
 mod round_trip_tests;

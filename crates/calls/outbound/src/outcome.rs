@@ -4,9 +4,18 @@ use futures::future::BoxFuture;
 use tandem_call::ringing::Failure;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::Unplaced;
-use tandem_model::{Q850Cause, ReasonCode};
+use tandem_model::{EndCause, Q850Cause, ReasonCode};
 
 use crate::{CallFailed, PlacedCall};
+
+/// The decision on one of several calls that ring for one answer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Settlement {
+    /// The call was answered first, and enters the room.
+    Connect,
+    /// The call ends, whether it is answered or not. The cause is that with which its caller has ended.
+    End(ReasonCode, EndCause),
+}
 
 /// Why a call was not placed or not answered.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]

@@ -3,47 +3,18 @@
 //! The first gateway becomes the requester of the next one. So its own requester, of whichever release, goes on with one
 //! stream and one node, and learns nothing of the change.
 
-use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::sync::Arc;
 
 use futures::future::BoxFuture;
-use tandem_call_log::DialAttempt;
 use tandem_consensus::NodeId;
-use tandem_limits::RecentMap;
 use tandem_membership::nodes::Nodes;
-use tandem_model::{CallId, EndCause, ReasonCode, Timestamp};
-use tandem_tasks::lock;
+use tandem_model::{CallId, EndCause, ReasonCode};
 
 use crate::hand_over::{hand_over, settle_at};
 use crate::{
-    CallFailed, NotTaken, OutboundRequest, PlaceError, PlacedCall, Refusals, Settlement,
-    TrunkChooser,
+    CallFailed, EarlierAttempts, NotTaken, OutboundRequest, PlaceError, PlacedCall, Refusals,
+    Settlement, TrunkChooser,
 };
-
-/// The most calls whose next gateway is remembered. It is only needed while they ring.
-const MAX_PASSED_CALLS: usize = 65_536;
-
-/// What a call brings from the gateway that passes it on.
-#[derive(Clone, PartialEq, Eq, Default, Debug)]
-pub struct EarlierAttempts {
-    /// For the call's record, oldest first.
-    pub attempts: Vec<DialAttempt>,
-    /// `None` if the call has not begun.
-    pub invite: Option<EarlierInvite>,
-}
-
-/// The state of a call that has sent an INVITE. Its next gateway continues its record and its `Call-ID`.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct EarlierInvite {
-    /// The start in the call's record.
-    pub started: Timestamp,
-    /// The time since then, which counts against the call's timeouts.
-    pub elapsed: Duration,
-    /// The `Call-ID` header.
-    pub sip_call_id: Box<str>,
-    /// The last `CSeq` number.
-    pub sequence: u32,
-}
 
 /// A call whose next gateway has sent its INVITE.
 pub struct PassedCall {
@@ -70,28 +41,9 @@ impl PassedCall {
     }
 
     /// Ends the call at its next gateway, because it has ended here meanwhile.
-    pub async fn cancel(self) {
-        let end = Settlement::End(ReasonCode::Cancelled, EndCause::default());
+    pub async fn end(&mut self, reason: ReasonCode) {
+        let end = Settlement::End(reason, EndCause::default());
         settle_at(&self.nodes, self.node, &self.id, end).await;
-    }
-}
-
-/// The next gateways of the calls that this one has passed on, to which their settlements must follow.
-pub(crate) struct PassedCalls(Mutex<RecentMap<CallId, NodeId>>);
-
-impl Default for PassedCalls {
-    fn default() -> Self {
-        Self(Mutex::new(RecentMap::new(MAX_PASSED_CALLS)))
-    }
-}
-
-impl PassedCalls {
-    pub(crate) fn gateway_of(&self, call: &CallId) -> Option<NodeId> {
-        lock(&self.0).get(call).copied()
-    }
-
-    pub(crate) fn forget(&self, call: &CallId) {
-        lock(&self.0).remove(call);
     }
 }
 
@@ -122,7 +74,7 @@ impl TrunkChooser {
             Err(why) if self.note_refusal(node, &request, &why, refusals) => return Ok(None),
             Err(why) => return Err(why),
         };
-        *lock(&self.passed.0).entry(request.call.clone()) = node;
+        self.passed.note(&request.call, node);
         Ok(Some(PassedCall {
             placed: ringing.call,
             id: request.call,

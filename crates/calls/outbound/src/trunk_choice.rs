@@ -16,7 +16,7 @@ use tandem_usage::{Budget, Denied, Usage};
 
 use crate::lines::{LineGateway, Lines};
 use crate::pacing::{Pacer, Permit, Rate};
-use crate::pass_on::PassedCalls;
+use crate::passed_calls::PassedCalls;
 use crate::plan::{Attempt, Drawback, LiveState, Obstacle, Planner, Stage};
 use crate::{NotTaken, OutboundRequest, TrunkHealth};
 

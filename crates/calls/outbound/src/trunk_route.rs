@@ -9,14 +9,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use rand::seq::IndexedRandom as _;
+use tandem_call_log::DialAttempt;
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::route_sets::{all_trunks, called_number, matched_form, route_of, trunks_of};
 use tandem_model::{
     CountryCode, FailoverPolicy, IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunk,
-    OutboundTrunkSpec, PhoneNumber, RouteSet, TrunkId, international_prefix,
+    OutboundTrunkSpec, PhoneNumber, RouteSet, Timestamp, TrunkId, international_prefix,
 };
-
-use crate::EarlierAttempts;
 
 /// The number of counters of calls. Routes that share one keep their weights, but less evenly.
 const COUNTERS: usize = 256;
@@ -38,6 +37,28 @@ pub struct TrunkRoute {
     pub trunk_number: Option<PhoneNumber>,
     /// Set while a gateway passes the call on to another one.
     pub earlier: Option<EarlierAttempts>,
+}
+
+/// What a call brings from the gateway that passes it on.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct EarlierAttempts {
+    /// For the call's record, oldest first.
+    pub attempts: Vec<DialAttempt>,
+    /// `None` if the call has not begun.
+    pub invite: Option<EarlierInvite>,
+}
+
+/// The state of a call that has sent an INVITE. Its next gateway continues its record and its `Call-ID`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct EarlierInvite {
+    /// The start in the call's record.
+    pub started: Timestamp,
+    /// The time since then, which counts against the call's timeouts.
+    pub elapsed: Duration,
+    /// The `Call-ID` header.
+    pub sip_call_id: Box<str>,
+    /// The last `CSeq` number.
+    pub sequence: u32,
 }
 
 /// The trunk with which a call begins.

@@ -25,7 +25,8 @@ const CANDIDATES: &[Column<Candidate>] = &[
 ];
 
 /// The fields that follow the facts, in a form of their own.
-pub(super) const SHOWN_APART: [&str; 6] = [
+pub(super) const SHOWN_APART: [&str; 7] = [
+    "attempts",
     "path",
     "links",
     "cause",
@@ -154,6 +155,9 @@ pub(crate) fn render(response: &Received<ExplainResponse>) -> String {
     let mut text = record(&facts);
     text += &hop_table(&response.path);
     text += &link_table(&response.links);
+    if !response.attempts.is_empty() {
+        text += &format!("\n{}", rows(super::region::ATTEMPTS, &response.attempts));
+    }
     text += &reasons(&response.cause, &response.remedy, &response.considered);
     if response.candidates_left_out > 0 {
         text += &format!(

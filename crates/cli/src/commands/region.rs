@@ -49,7 +49,8 @@ pub(super) const ATTEMPTS: &[Column<PlannedAttempt>] = &[
     ("REGION", |attempt| Cell::text(&attempt.region)),
     ("NODE", |attempt| Cell::text(&attempt.node_id)),
     ("DRAWBACK", |attempt| Cell::text(&attempt.drawback)),
-    ("LEFT OUT", |attempt| Cell::text(&attempt.text)),
+    ("LEFT OUT", |attempt| Cell::text(&attempt.reason)),
+    ("WHY", |attempt| Cell::text(&attempt.text)),
 ];
 
 const PARTS: &[Column<CallPart>] = &[

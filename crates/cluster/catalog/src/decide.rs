@@ -23,7 +23,6 @@ mod webhook;
 
 use tandem_model::{EventId, Revision, Timestamp, TrunkId};
 
-pub(crate) use self::account::limit_to_home;
 use crate::joining::JoinEvent;
 use crate::route_graph::check_deletions;
 use crate::trust::{TrustEvent, TrustState};

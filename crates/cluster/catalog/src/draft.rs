@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use tandem_model::{ReceivedFormat, TrunkId, WebhookKey, international_prefix};
 
-use crate::decide::limit_to_home;
+use crate::home_country::limit_to_home;
 use crate::numbers::{replace_prefix, shared_prefix};
 use crate::{Event, Object, ObjectId, ProjectCatalog};
 

@@ -19,6 +19,7 @@ mod delta_chains;
 mod draft;
 mod event;
 mod hash_index;
+mod home_country;
 pub mod joining;
 mod lent;
 mod lent_references;

@@ -222,6 +222,44 @@ fn late_music_on_hold_replaces_ours() {
 }
 
 #[test]
+fn dry_run_of_a_pbx_has_the_plan_of_its_call() {
+    let office = Office::start();
+    for (number, verdict, status, reason) in [
+        (DIALLED, "enter", 200, ""),
+        ("911", "enter", 200, ""),
+        (
+            "+4930123456",
+            "destination-not-allowed",
+            403,
+            "destination-not-allowed",
+        ),
+        (
+            "+19005550100",
+            "premium-destination",
+            403,
+            "premium-destination",
+        ),
+    ] {
+        let request = json!({"from": DESK, "to": number, "source": "127.0.0.1"});
+        let (_, explained) = office
+            .node
+            .post("/twirp/tandem.admin.v1.Admin/Explain", &request);
+        let first = &explained["attempts"][0];
+        assert_eq!(
+            json!([
+                explained["verdict"],
+                explained["status"],
+                first["trunk_id"],
+                first["reason"]
+            ]),
+            json!([verdict, status, office.trunks[0], reason]),
+        );
+        let cause = explained["cause"].as_str().expect("a cause");
+        assert_eq!(cause.contains("It is an emergency call"), number == "911");
+    }
+}
+
+#[test]
 fn emergency_call_of_a_pbx_passes_its_limits() {
     let office = Office::start();
     let limits = json!({"allowed_destinations": ["US"], "calls_per_day": 1});

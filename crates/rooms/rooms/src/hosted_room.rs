@@ -6,6 +6,7 @@
 //! A *leg* is the audio stream of a caller or a stream in the media engine. An *entry node* is another node through
 //! which a participant is connected. The *residency* is the set of regions that the room's audio must not leave.
 
+mod callee;
 mod moves;
 mod recording;
 
@@ -49,6 +50,8 @@ pub(crate) struct HostedRoom {
     origin_by_caller: IdMap<ParticipantSid, Box<str>>,
     /// Has no entry for participants that are connected to this node.
     entry_node_by_participant: IdMap<ParticipantSid, EntryNode>,
+    /// How often each callee has changed its gateway. Has no entry for one that has not.
+    generation_by_callee: IdMap<ParticipantSid, u32>,
     /// The regions that every participant so far allows. It never widens, because agents and recordings remember.
     residency: Residency,
     /// Receivers of messages that are not participants, by the identity that they use.
@@ -91,6 +94,7 @@ impl HostedRoom {
             sink_by_participant: IdMap::default(),
             origin_by_caller: IdMap::default(),
             entry_node_by_participant: IdMap::default(),
+            generation_by_callee: IdMap::default(),
             residency: Residency::ANYWHERE,
             listeners: IdMap::default(),
             nonces: VecDeque::new(),
@@ -197,7 +201,7 @@ impl HostedRoom {
 
     pub(crate) fn join(
         &mut self,
-        join: Join,
+        mut join: Join,
         entry_node: Option<EntryNode>,
     ) -> Result<Joined, JoinError> {
         if self.is_identity_taken(&join) {
@@ -210,6 +214,7 @@ impl HostedRoom {
             debug!(room = %self.state.sid(), call, "a participant is refused: audio would leave its regions");
             return Err(JoinError::OutsideResidency);
         };
+        let generation = self.continue_callee(&mut join);
         let sid = self
             .state
             .expected_sid(&join.identity, join.kind, &join.attributes)
@@ -266,6 +271,9 @@ impl HostedRoom {
         if let Replaces::SameOrigin(origin) = join.replaces {
             self.origin_by_caller.insert(sid.clone(), origin);
         }
+        if generation > 0 {
+            self.generation_by_callee.insert(sid.clone(), generation);
+        }
         if let Some(node) = entry_node {
             self.entry_node_by_participant.insert(sid.clone(), node);
         }
@@ -296,6 +304,7 @@ impl HostedRoom {
             handle: ParticipantHandle {
                 room: join.room,
                 participant: sid,
+                generation: Some(generation),
             },
         })
     }
@@ -746,6 +755,7 @@ impl HostedRoom {
         self.router.remove(participant);
         self.origin_by_caller.remove(participant);
         self.entry_node_by_participant.remove(participant);
+        self.generation_by_callee.remove(participant);
         self.sink_by_participant.remove(participant);
     }
 }

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    Attributes, ParticipantSid, Residency, RoomConfig, RoomName, RoomSid, Timestamp, attribute,
+    Attributes, CallStatus, ParticipantSid, Residency, RoomConfig, RoomName, RoomSid, Timestamp,
+    attribute,
 };
 use tandem_room::{ClientFeatures, ParticipantKind, Permissions, Restrictions, SavedRoom};
 use tandem_rtc_io::PeerId;
@@ -56,6 +57,14 @@ impl Join {
                 .is_some_and(|rule| &**rule == "built-in:emergency")
     }
 
+    /// Whether a gateway begins to dial a callee, and does not return to a room that it has been in.
+    pub(crate) fn begins_to_dial(&self) -> bool {
+        self.kind == ParticipantKind::Sip
+            && self.client.is_none()
+            && self.former_room.is_none()
+            && CallStatus::of(&self.attributes) == Some(CallStatus::Dialing)
+    }
+
     pub(crate) fn is_listening_stream(&self) -> bool {
         self.kind == ParticipantKind::Stream
             && self.attributes.contains_key(attribute::STREAM_LISTENS)
@@ -88,14 +97,25 @@ pub struct ParticipantHandle {
     pub room: RoomName,
     /// Unique to this participation.
     pub participant: ParticipantSid,
+    /// How many gateways have had this callee before the holder. `None` for a handle that stands for no gateway.
+    pub(crate) generation: Option<u32>,
+}
+
+impl ParticipantHandle {
+    /// A participant, whichever node has its call or its connection.
+    #[must_use]
+    pub fn new(room: RoomName, participant: ParticipantSid) -> Self {
+        Self {
+            room,
+            participant,
+            generation: None,
+        }
+    }
 }
 
 impl From<&Checkpoint> for ParticipantHandle {
     fn from(checkpoint: &Checkpoint) -> Self {
-        Self {
-            room: checkpoint.room.clone(),
-            participant: checkpoint.participant.sid.clone(),
-        }
+        Self::new(checkpoint.room.clone(), checkpoint.participant.sid.clone())
     }
 }
 

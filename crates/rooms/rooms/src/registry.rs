@@ -653,9 +653,10 @@ room.show_to(&handle.participant, &moved)
         change: impl FnOnce(&mut HostedRoom) -> T,
     ) -> Option<T> {
         let mut shard = self.shard(&handle.room);
+        let change = |room: &mut HostedRoom| (!room.is_superseded(handle)).then(|| change(room));
         match shard.leaving_room_of(handle) {
-            Some(room) => Some(change(room)),
-            None => shard.change(&handle.room, change),
+            Some(room) => change(room),
+            None => shard.change(&handle.room, change).flatten(),
         }
     }
 

@@ -10,6 +10,7 @@ import {PathPicture} from "../paths/PathPicture";
 import {ProjectName} from "../projects/scope";
 import {link} from "../shell/location";
 import {Prose, capitalized, count} from "../ui/format";
+import {PlanView} from "./PlanView";
 
 const VERDICTS: Record<string, [Tone, string]> = {
   enter: ["success", "Admitted"],
@@ -115,6 +116,7 @@ export function Decision({explanation, flaw, children}: Parent & {explanation: E
         ))}
       </ol>
       {children}
+      <PlanView attempts={explanation.attempts} />
       <a class="small" href={inProject(project, link("history", {until: revision}))}>
         Decided at revision {revision}
       </a>

@@ -19,6 +19,7 @@ use tandem_model::{Account, CallId, IdSuffix, PhoneNumber, ReasonCode, Residency
 use tandem_wire::admin as wire;
 
 use super::numbers::{reading_text, requested_user};
+use super::second_leg::FirstLeg;
 use super::{ExplainService, from_wire, to_wire};
 use crate::call_paths_to_wire::first_links;
 
@@ -29,6 +30,8 @@ pub(super) struct Target {
     numbers: Option<CallNumbers<'static>>,
     /// Whether the trunks of other projects admit the call too, with other credentials.
     is_provisional: bool,
+    /// Whether the call would be made now. Only then do today's gateways and quotas apply to it.
+    is_present: bool,
 }
 
 impl Target {
@@ -37,6 +40,7 @@ impl Target {
             routing,
             numbers: None,
             is_provisional: false,
+            is_present: false,
         }
     }
 }
@@ -61,6 +65,7 @@ impl ExplainService {
         let routing = self.routing_at(revision).await?;
         let caller = context.caller.clone();
         let draft = request.draft.take();
+        let is_present = draft.is_none() && revision.is_none();
         let described = request.clone();
         let mut target = on_blocking_thread(self, move |this| {
             this.target(this.drafted(&routing, draft)?, &described, &caller)
@@ -69,6 +74,7 @@ impl ExplainService {
         if let Some(revision) = revision {
             target = self.rewound(target, revision).await?;
         }
+        target.is_present = is_present;
         let caller = context.caller.clone();
         on_blocking_thread(self, move |this| {
             Ok(this.dry_run(&target, &request, &caller)?.into())
@@ -102,6 +108,7 @@ impl ExplainService {
             routing: cluster.of_project(recipient.project),
             numbers: Some(recipient.numbers),
             is_provisional: recipient.is_provisional,
+            is_present: false,
         })
     }
 
@@ -189,6 +196,16 @@ impl ExplainService {
         }
         let residency = residency::of_decision(&routed.decision, account, routing.catalog())
             .and_then(|first| residency_at_end(first, &routed));
+        if let Some(residency) = residency.clone().filter(|_| target.is_present) {
+            let first = FirstLeg {
+                catalog: routing.catalog(),
+                call: &call,
+                routed: &routed,
+                account,
+                residency,
+            };
+            self.add_second_leg(&mut answer, &first);
+        }
         add_residency(&mut answer, residency);
         Ok(answer)
     }

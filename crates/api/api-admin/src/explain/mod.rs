@@ -19,6 +19,7 @@ mod policy_tests;
 mod poor_audio;
 mod recorded;
 mod replay;
+mod second_leg;
 mod to_wire;
 mod what_if;
 
@@ -36,6 +37,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_dispatch::Routing;
 use tandem_failover_io::Replication;
 use tandem_model::{ProjectId, Revision};
+use tandem_outbound::Outbound;
 use tandem_wire::admin as wire;
 
 use crate::objects::draft::DraftPlanner;
@@ -47,6 +49,7 @@ pub(crate) struct ExplainService {
     calls: CallService,
     commands: Commands,
     forwarder: Forwarder,
+    outbound: Arc<Outbound>,
     planner: DraftPlanner,
     records: Records,
     replication: Arc<Replication>,
@@ -60,6 +63,7 @@ impl ExplainService {
             calls: CallService::new(handles),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
+            outbound: Arc::clone(&handles.outbound),
             planner: DraftPlanner::new(handles),
             records,
             replication: Arc::clone(&handles.replication),

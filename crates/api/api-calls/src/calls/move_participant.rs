@@ -107,13 +107,9 @@ impl CallService {
         if (1..=info.participants).contains(&info.max_participants) {
             return Err(failed(MoveError::Full));
         }
-        self.rooms.here().move_client(
-            &ParticipantHandle {
-                room,
-                participant: client.sid,
-            },
-            info,
-        );
+        self.rooms
+            .here()
+            .move_client(&ParticipantHandle::new(room, client.sid), info);
         // Polled, because the client joins by itself, perhaps at another node.
         let arrival = async {
             while participant_of(&self.rooms, destination, &client.identity)

@@ -236,10 +236,7 @@ impl RoomService {
         let info = found.map_err(|error @ UnknownParticipant| {
             ApiError::new(Code::NotFound, error.to_string())
         })?;
-        let handle = ParticipantHandle {
-            room: room.clone(),
-            participant: info.sid.clone(),
-        };
+        let handle = ParticipantHandle::new(room.clone(), info.sid.clone());
         Ok((info, handle))
     }
 }

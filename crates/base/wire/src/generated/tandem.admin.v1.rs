@@ -1304,6 +1304,9 @@ pub struct ExplainResponse {
     /// The steps that the call can still take from there, as in NumberRule. Only for a dry run.
     #[prost(message, repeated, tag = "43")]
     pub links: ::prost::alloc::vec::Vec<RuleLink>,
+    /// The plan of the outbound call that the call would make at once. Only for a dry run at the latest revision.
+    #[prost(message, repeated, tag = "44")]
+    pub attempts: ::prost::alloc::vec::Vec<PlannedAttempt>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Candidate {

@@ -12743,6 +12743,9 @@ impl serde::Serialize for ExplainResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainResponse", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -12814,6 +12817,9 @@ impl serde::Serialize for ExplainResponse {
         if true {
             struct_ser.serialize_field("links", &self.links)?;
         }
+        if true {
+            struct_ser.serialize_field("attempts", &self.attempts)?;
+        }
         struct_ser.end()
     }
 }
@@ -12856,6 +12862,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             "project",
             "path",
             "links",
+            "attempts",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -12884,6 +12891,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
             Project,
             Path,
             Links,
+            Attempts,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -12930,6 +12938,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             "project" => Ok(GeneratedField::Project),
                             "path" => Ok(GeneratedField::Path),
                             "links" => Ok(GeneratedField::Links),
+                            "attempts" => Ok(GeneratedField::Attempts),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -12973,6 +12982,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                 let mut project__ = None;
                 let mut path__ = None;
                 let mut links__ = None;
+                let mut attempts__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -13127,6 +13137,12 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                             }
                             links__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Attempts => {
+                            if attempts__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("attempts"));
+                            }
+                            attempts__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -13157,6 +13173,7 @@ impl<'de> serde::Deserialize<'de> for ExplainResponse {
                     project: project__.unwrap_or_default(),
                     path: path__.unwrap_or_default(),
                     links: links__.unwrap_or_default(),
+                    attempts: attempts__.unwrap_or_default(),
                 })
             }
         }

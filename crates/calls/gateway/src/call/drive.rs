@@ -100,6 +100,11 @@ impl LiveCall {
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
             if let Some(output) = fence::next_output(self, cx) {
+                if let Side::Outbound(outbound) = &mut self.side
+                    && outbound.defer_end(&output)
+                {
+                    continue;
+                }
                 let input = self.carry_out(output, cx);
                 self.handle_inputs(input, cx.now);
             } else if self.failover.is_suspended() {
@@ -115,6 +120,14 @@ impl LiveCall {
                 return self.settle(cx);
             }
         }
+    }
+
+    /// Carries out the end of an unanswered outbound call, which its state machine has decided earlier.
+    pub(super) fn carry_out_end(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
+        for output in [Output::Cancel(reason), Output::Release(reason)] {
+            self.carry_out(output, cx);
+        }
+        self.drive(cx);
     }
 
     /// Carries out one action of the script. Returns the resulting input.

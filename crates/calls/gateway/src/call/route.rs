@@ -26,7 +26,9 @@ use super::{
     sensitive_input, transfer,
 };
 use crate::command::CallCommand;
-use crate::command::orders::{MoveOrder, ScriptOrder, SensitiveInputOrder, TransferOrder};
+use crate::command::orders::{
+    MoveOrder, NextTrunk, ScriptOrder, SensitiveInputOrder, TransferOrder,
+};
 use crate::panic_throttle::PANIC_STATUS;
 use crate::sip::dialog_tags::named_call;
 use crate::sip::request::{IncomingRequest, Refused};
@@ -147,7 +149,15 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
                 call.drive(cx);
             }
         }
-        CallCommand::NextTrunk(found) => reroute::handle_found(call, found, cx),
+        CallCommand::NextTrunk(NextTrunk::None) => reroute::handle_found(call, None, cx),
+        CallCommand::NextTrunk(NextTrunk::Here(found)) => {
+            reroute::handle_found(call, Some(found), cx);
+        }
+        CallCommand::NextTrunk(NextTrunk::Elsewhere(successor)) => {
+            if reroute::let_go(call, successor) {
+                fence::drop_call(call, ReasonCode::TakenOver, cx);
+            }
+        }
         CallCommand::SilenceChecked { is_transferring } => {
             call.handle_silence_check(is_transferring, cx);
         }

@@ -243,9 +243,10 @@ pub enum NextTrunk {
     Elsewhere(Successor),
 }
 
-/// Takes the requester of a call that goes on at another gateway. Dropping it ends the call there.
+/// Takes the requester of a call that goes on at another gateway, and the reason if it has ended here meanwhile. Dropping
+/// it ends the call there.
 #[derive(Debug)]
-pub struct Successor(pub(crate) oneshot::Sender<Requester>);
+pub struct Successor(pub(crate) oneshot::Sender<(Requester, Option<ReasonCode>)>);
 
 /// A call over the trunk that was found.
 pub struct FoundTrunk {

@@ -216,7 +216,11 @@ impl TrunkSearch {
                     Err(error) if error.reason == ReasonCode::NodeLost => return Err(error),
                     Err(error) => error,
                 },
-                None => match self.targets(&mut chosen.request).await {
+                None => match tokio::select! {
+                    biased;
+                    _ = &mut ended => return Err(has_ended()),
+                    targets = self.targets(&mut chosen.request) => targets,
+                } {
                     Ok(targets) => {
                         return Ok(Found::Here(Box::new(FoundTrunk {
                             request: without_present_trunk(chosen.request),

@@ -3,11 +3,10 @@
 
 use std::sync::Arc;
 
-use tandem_model::{
-    Account, AccountId, AccountSpec, AllowedDestinations, PhoneNumber, Timestamp, TrunkId,
-};
+use tandem_model::{Account, AccountId, AccountSpec, Timestamp, TrunkId};
 
 use super::first_free;
+use crate::home_country::limit_to_home;
 use crate::object::stamps;
 use crate::route_graph::in_use;
 use crate::validate::check_account;
@@ -62,27 +61,6 @@ pub(super) fn delete(catalog: &ProjectCatalog, id: &AccountId) -> Result<Vec<Eve
     Ok(vec![Event::AccountDeleted(find(catalog, id)?.id.clone())])
 }
 
-/// Gives an account that may dial out, and lists no destinations, the country of its trunk. A stolen password then
-/// buys no calls abroad. An account that is `stored` with a trunk and without a list has always called anywhere, and stays so.
-pub(crate) fn limit_to_home(
-    spec: &mut AccountSpec,
-    stored: Option<&AccountSpec>,
-    catalog: &ProjectCatalog,
-) {
-    let calls_anywhere = |spec: &AccountSpec| {
-        let options = spec.options();
-        options.outbound_trunk.is_some() && options.allowed_destinations.is_empty()
-    };
-    if !calls_anywhere(spec) || stored.is_some_and(calls_anywhere) {
-        return;
-    }
-    let id = spec.options().outbound_trunk.as_ref();
-    let of_trunk = id.and_then(|id| catalog.first_trunk(id)?.spec.home_country());
-    let home = of_trunk.or_else(|| spec.number.as_ref().and_then(PhoneNumber::country));
-    spec.options.get_or_insert_default().allowed_destinations =
-        AllowedDestinations::from_country(home);
-}
-
 fn change(
     catalog: &ProjectCatalog,
     stored: &Account,
@@ -135,7 +113,7 @@ pub(super) fn check_trunk_unused(catalog: &ProjectCatalog, id: &TrunkId) -> Resu
 
 #[cfg(test)]
 mod tests {
-    use tandem_model::{PhoneNumber, Sealed, Stamps, TrunkId};
+    use tandem_model::{AllowedDestinations, PhoneNumber, Sealed, Stamps, TrunkId};
 
     use super::*;
     use crate::{Draft, Object, plan};

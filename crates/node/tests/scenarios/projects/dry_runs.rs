@@ -80,7 +80,8 @@ fn some_regions(rng: &mut StdRng) -> Vec<&'static str> {
 fn set_routes(rng: &mut StdRng, admin: &Customer, share: f64) {
     for country in COUNTRIES.into_iter().chain(["default"]) {
         if rng.random_bool(share) {
-            let policy = pick(rng, &["fall_back", "fall_back", "never_leave"]);
+            let is_bound = country != "default" && rng.random_bool(0.3);
+            let policy = if is_bound { "never_leave" } else { "fall_back" };
             let route = json!({"country": country, "regions": some_regions(rng), "policy": policy});
             admin.call(ADMIN, "SetCountryRoute", &route);
         } else {
@@ -98,8 +99,8 @@ impl Run {
     fn set_up(&self, rng: &mut StdRng, seed: u64) -> (Customer, String) {
         let http = self.cluster.http(0);
         let operator = Customer::operator(http);
-        set_routes(rng, &operator, 0.7);
-        let trunks = Vec::from_iter((0..rng.random_range(1..=3)).map(|index| {
+        set_routes(rng, &operator, 0.8);
+        let trunks = Vec::from_iter((0..rng.random_range(1..=4)).map(|index| {
             let name = format!("{}-{seed}-{index}", pick(rng, &["fails", "fails", "rings"]));
             let limits = match rng.random_range(0..6) {
                 0 => json!({"allowed_destinations": [pick(rng, &COUNTRIES)]}),
@@ -157,7 +158,9 @@ impl Run {
         };
         let expected = Vec::from_iter(made.iter().map(sent_from));
 
-        let call = json!({"sip_trunk_id": trunk, "sip_call_to": number, "room_name": "desk", "wait_until_answered": true});
+        // A dry run assumes a new room.
+        let room = format!("room-{}", rand::random::<u64>());
+        let call = json!({"sip_trunk_id": trunk, "sip_call_to": number, "room_name": room, "wait_until_answered": true});
         let (_, error) = caller.ask(SIP, "CreateSIPParticipant", &call);
         let context = format!("seed {seed}, {number}: {error}\n{explained:#}");
         assert_eq!(

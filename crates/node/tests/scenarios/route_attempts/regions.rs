@@ -1,11 +1,12 @@
 //! Each attempt leaves from the region of its own trunk.
 
 use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
-use tandem_test_kit::{Phone, RtpPeer, SipSocket, response, until};
+use tandem_test_kit::{Phone, RtpPeer, SipSocket, response, talk, until};
 
 use super::{ADMIN, NUMBER, attempts, call, extend, set_in_order, trunk};
 use crate::cluster::{Cluster, accept, create_rule_everywhere, placement};
@@ -69,13 +70,7 @@ impl Carriers {
 
     /// Returns the sender of the INVITE that Tokyo has refused.
     fn fail_in_tokyo(&self) -> IpAddr {
-        let (invite, sender) = expect(&self.tokyo, Method::Invite);
-        self.tokyo.send(
-            response(&invite, "503 Service Unavailable", ";tag=t", ""),
-            sender,
-        );
-        expect(&self.tokyo, Method::Ack);
-        sender.ip()
+        fail(&self.tokyo)
     }
 
     /// Answers at the backup, and returns the callee's end of the audio.
@@ -127,9 +122,19 @@ fn expect(carrier: &SipSocket, method: Method<'_>) -> (Message, SocketAddr) {
     })
 }
 
+fn fail(carrier: &SipSocket) -> IpAddr {
+    let (invite, sender) = expect(carrier, Method::Invite);
+    carrier.send(
+        response(&invite, "503 Service Unavailable", ";tag=t", ""),
+        sender,
+    );
+    expect(carrier, Method::Ack);
+    sender.ip()
+}
+
 fn hears(caller: &mut Phone, callee: &mut RtpPeer) {
     until("the callee hears the caller", || {
-        caller.speak();
+        talk(&mut [&mut *caller], Duration::from_millis(300));
         callee.listen();
         callee.keep_last_heard(1_600);
         (callee.heard().len() >= 1_600 && callee.louder(440.0, 1000.0) >= 20.0).then_some(())
@@ -191,6 +196,64 @@ fn backup_rings_from_its_own_region() {
         .ok()?;
         (stats.1["total"]["stats"]["attempts"] == "1").then_some(())
     });
+}
+
+#[test]
+fn callee_stays_one_participant_through_three_gateways() {
+    let carriers = Carriers::start("fall_back", "");
+    let cluster = &carriers.cluster;
+    let osaka = SipSocket::localhost();
+    let third = trunk(
+        cluster.http(EU),
+        osaka.address(),
+        &json!({"destination_country": "JP"}),
+    );
+    let trunks = [&carriers.trunks[..], std::slice::from_ref(&third)].concat();
+    let set = set_in_order(cluster.http(EU), &trunks, &json!("30s"));
+    cluster.wait_for_changes_of(EU);
+    let (_, placed) =
+        carriers.place(&json!({"sip_trunk_id": set, "participant_identity": "callee"}));
+    let mut callee = json!({"room": "meeting", "identity": "callee"});
+    extend(
+        &mut callee,
+        &json!({"metadata": "lead", "attributes": {"crm": "42"}}),
+    );
+    cluster.ask(EU, "livekit.RoomService/UpdateParticipant", &callee);
+    carriers.fail_in_tokyo();
+    assert_eq!(fail(&carriers.backup), cluster.ip(US));
+    let (invite, sender) = expect(&osaka, Method::Invite);
+    assert_eq!(sender.ip(), cluster.ip(AP));
+    osaka.send(accept(&invite, 9), sender);
+
+    let participant = until("the callee has answered", || {
+        let listed = cluster.ask(
+            EU,
+            "livekit.RoomService/ListParticipants",
+            &json!({"room": "meeting"}),
+        );
+        let [only] = &listed["participants"].as_array()?[..] else {
+            panic!("{listed}")
+        };
+        (only["attributes"]["sip.callStatus"] == "active").then(|| only.clone())
+    });
+    assert_eq!(participant["sid"], placed["participant_id"]);
+    assert_eq!(participant["metadata"], "lead");
+    assert_eq!(participant["attributes"]["crm"], "42");
+    assert_eq!(participant["attributes"]["sip.trunkID"], third);
+}
+
+#[test]
+fn callee_that_is_removed_on_its_way_ends_once() {
+    let carriers = Carriers::start("fall_back", "");
+    let cluster = &carriers.cluster;
+    let callee = json!({"room": "meeting", "identity": "callee"});
+    carriers.place(&json!({"participant_identity": "callee"}));
+    // The backup's gateway gets the call only after its callee is removed.
+    cluster.signal(US, "STOP");
+    carriers.fail_in_tokyo();
+    cluster.ask(AP, "livekit.RoomService/RemoveParticipant", &callee);
+    cluster.signal(US, "CONT");
+    assert_eq!(carriers.only_record()["reason"], "removed");
 }
 
 #[test]

@@ -14,8 +14,8 @@ use tandem_model::{Attributes, JobId, ParticipantSid, Residency, attribute};
 use super::Room;
 use crate::participant::Participant;
 use crate::{
-    Departure, JobRecord, Lifecycle, ParticipantInfo, ParticipantKind, SavedParticipant, SavedRoom,
-    TrackInfo,
+    Departure, JobRecord, Lifecycle, Notification, ParticipantInfo, ParticipantKind, RemovalReason,
+    SavedParticipant, SavedRoom, TrackInfo,
 };
 
 impl Room {
@@ -185,6 +185,21 @@ impl Room {
         self.arrivals.expect(self.participants[index].info(), now);
         let participant = self.take(index);
         self.show_left(&participant, Departure::Rejoining);
+    }
+
+    /// Keeps the place of a callee whose call another gateway now dials, and that joins at once. Only the former gateway
+    /// learns of that.
+    pub fn vacate(&mut self, callee: &ParticipantSid, now: Instant) {
+        let Some(index) = self.position(callee) else {
+            return;
+        };
+        self.arrivals.expect(self.participants[index].info(), now);
+        let former = self.take(index).into_profile();
+        let removed = Notification::Removed {
+            reason: RemovalReason::DuplicateIdentity,
+            attributes: former.attributes,
+        };
+        self.outputs.notify(former.sid, removed);
     }
 
     pub(super) fn give_up_overdue(&mut self, now: Instant) {

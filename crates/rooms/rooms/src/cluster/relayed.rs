@@ -138,7 +138,8 @@ impl Resumable {
     fn find(&self, join: &Join) -> Option<mpsc::Sender<Entry>> {
         let targets = self.locked();
         let target = targets.get(join.attributes.get(attribute::CALL_ID)?)?;
-        (target.room == join.room && target.identity == join.identity)
+        // The next trunk of a call brings its own attributes and codecs, so the room replaces the whole leg.
+        (target.room == join.room && target.identity == join.identity && !join.begins_to_dial())
             .then(|| target.entries.clone())
     }
 

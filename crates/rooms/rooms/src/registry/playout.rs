@@ -17,10 +17,7 @@ impl Rooms {
         identity: &str,
     ) -> Result<ChangedCalls, UnknownParticipant> {
         let calls = self.calls(name, Some(identity)).removed();
-        let handle = ParticipantHandle {
-            room: name.clone(),
-            participant: self.participant(name, identity)?.sid,
-        };
+        let handle = ParticipantHandle::new(name.clone(), self.participant(name, identity)?.sid);
         let is_playing = self.change(name, |room| {
             room.state().may_be_playing_to(Some(&handle.participant))
         });

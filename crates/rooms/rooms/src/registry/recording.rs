@@ -44,10 +44,10 @@ impl Rooms {
         at: Timestamp,
     ) -> Result<ParticipantHandle, NoSuchRoom> {
         let participant = self.change(name, |room| room.add_recorder(identity, subject, sink, at));
-        Ok(ParticipantHandle {
-            room: name.clone(),
-            participant: participant.ok_or(NoSuchRoom)?,
-        })
+        Ok(ParticipantHandle::new(
+            name.clone(),
+            participant.ok_or(NoSuchRoom)?,
+        ))
     }
 
     /// Stores the request behind the recorder with this identity, so that the room's next node can repeat it.

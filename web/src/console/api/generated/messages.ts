@@ -608,6 +608,7 @@ export interface ExplainResponse {
   failure: string;
   path: Array<RuleHop>;
   links: Array<RuleLink>;
+  attempts: Array<PlannedAttempt>;
 }
 
 export interface ExplainRouteSetResponse {

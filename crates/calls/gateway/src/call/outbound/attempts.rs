@@ -35,13 +35,23 @@ enum State {
     Overdue,
     /// The callee has rung or has decided, so the call stays with this trunk.
     Served,
-    /// The next trunk is being sought. Dropping the sender ends the search.
+    /// The trunk has failed the call. `search` is `None` once the next trunk is no longer being sought.
     Failed {
         outcome: AttemptOutcome,
-        /// Another participant has the call's identity now. It may be this call at its next gateway.
-        is_displaced: bool,
-        _search: oneshot::Sender<()>,
+        search: Option<Search>,
     },
+}
+
+/// What happens to a call while its next trunk is being sought. Another gateway may have the call by then, so nothing that
+/// ends it is carried out before the result is known.
+#[derive(Default)]
+pub(super) struct Search {
+    /// Dropping it ends the search, unless the call is on its way to another gateway.
+    running: Option<oneshot::Sender<()>>,
+    /// Another participant has the call's identity now. It may be this call at its next gateway.
+    pub(super) is_displaced: bool,
+    /// The reason for which the call's state machine has ended.
+    pub(super) end: Option<ReasonCode>,
 }
 
 impl TrunkAttempt {
@@ -146,39 +156,44 @@ impl TrunkAttempt {
         &mut self,
         outcome: AttemptOutcome,
     ) -> (TrunkSearch, oneshot::Receiver<()>) {
-        let (_search, ended) = oneshot::channel();
-        self.state = State::Failed {
-            outcome,
-            is_displaced: self.is_displaced(),
-            _search,
-        };
+        let (running, ended) = oneshot::channel();
+        let search = Some(Search {
+            running: Some(running),
+            ..Search::default()
+        });
+        self.state = State::Failed { outcome, search };
         (self.search.clone(), ended)
+    }
+
+    /// Ends the search for the next trunk. `None` if there is none.
+    pub(super) fn take_search(&mut self) -> Option<(AttemptOutcome, Search)> {
+        let State::Failed { outcome, search } = &mut self.state else {
+            return None;
+        };
+        Some((*outcome, search.take()?))
+    }
+
+    fn running_search(&mut self) -> Option<&mut Search> {
+        match &mut self.state {
+            State::Failed { search, .. } => search.as_mut(),
+            State::Pending | State::Overdue | State::Served => None,
+        }
     }
 
     /// Notes the displacement of the call's participant, if the next trunk is being sought. Returns whether it is.
     pub(super) fn defer_displacement(&mut self) -> bool {
-        if let State::Failed { is_displaced, .. } = &mut self.state {
-            *is_displaced = true;
-        }
-        self.is_displaced()
+        let search = self.running_search();
+        search.map(|search| search.is_displaced = true).is_some()
     }
 
-    pub(super) fn is_displaced(&self) -> bool {
-        matches!(
-            self.state,
-            State::Failed {
-                is_displaced: true,
-                ..
-            }
-        )
-    }
-
-    /// The failure for which the next trunk is being sought.
-    pub(super) fn failure(&self) -> Option<AttemptOutcome> {
-        match self.state {
-            State::Failed { outcome, .. } => Some(outcome),
-            State::Pending | State::Overdue | State::Served => None,
-        }
+    /// Notes the end of the call, if the next trunk is being sought. Returns whether it is.
+    pub(super) fn defer_end(&mut self, reason: ReasonCode) -> bool {
+        let Some(search) = self.running_search() else {
+            return false;
+        };
+        search.running.take();
+        search.end = Some(reason);
+        true
     }
 }
 

@@ -3,9 +3,9 @@
 //!
 //! A *route set* is a group of outbound trunks that a call may try one after another. After a trunk has failed,
 //! `seek_trunk` looks for the next one in a task, and `handle_found` sends the new INVITE with the same `Call-ID`. If that
-//! trunk needs another gateway, the task passes the call on, and `handle_found` lets go of it.
+//! trunk needs another gateway, the task passes the call on, and `let_go` ends its part here.
 
-use tandem_call::Input;
+use tandem_call::{Input, Output};
 use tandem_dispatch::AttemptOutcome;
 use tandem_model::{Attributes, ReasonCode, attribute};
 use tandem_outbound::OutboundRequest;
@@ -17,7 +17,6 @@ use tracing::Span;
 use super::attempts::TrunkAttempt;
 use super::redirect::Redirects;
 use super::{Outbound, Stage, placing};
-use crate::call::failover::fence;
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::command::CallCommand;
@@ -52,13 +51,16 @@ impl Outbound {
             match search.next(rest, sequence, ended).await {
                 None => report(NextTrunk::None),
                 Some(Found::Here(found)) => report(NextTrunk::Here(found)),
-                Some(Found::Elsewhere(passed)) => {
-                    let (successor, requester) = oneshot::channel();
+                Some(Found::Elsewhere(mut passed)) => {
+                    let (successor, handed_over) = oneshot::channel();
                     report(NextTrunk::Elsewhere(Successor(successor)));
-                    match requester.await {
-                        Ok(requester) => requester.follow(passed).await,
-                        Err(_) => passed.cancel().await,
+                    let Ok((requester, end)) = handed_over.await else {
+                        return passed.end(ReasonCode::Cancelled).await;
+                    };
+                    if let Some(reason) = end {
+                        passed.end(reason).await;
                     }
+                    requester.follow(passed).await;
                 }
             }
         });
@@ -70,35 +72,62 @@ impl Outbound {
         let attempt = self.attempt.as_mut();
         attempt.is_some_and(TrunkAttempt::defer_displacement)
     }
+
+    /// Whether an output ends the call, and must wait for the end of the search for the next trunk.
+    pub(in crate::call) fn defer_end(&mut self, output: &Output) -> bool {
+        let (Output::Cancel(reason) | Output::Release(reason)) = *output else {
+            return false;
+        };
+        let attempt = self.attempt.as_mut();
+        attempt.is_some_and(|attempt| attempt.defer_end(reason))
+    }
+}
+
+/// Gives the requester of a call to the task that has passed it on. Returns whether the call still waited for that.
+pub(crate) fn let_go(call: &mut LiveCall, Successor(successor): Successor) -> bool {
+    let Side::Outbound(outbound) = &mut call.side else {
+        return false;
+    };
+    let Some((outcome, search)) = outbound
+        .attempt
+        .as_mut()
+        .and_then(TrunkAttempt::take_search)
+    else {
+        return false;
+    };
+    let requester = std::mem::replace(&mut outbound.requester, Requester::none(Span::none()));
+    // The task has ended if the node shuts down.
+    let _ = successor.send((requester, search.end));
+    count_failed_attempt(outbound.request.dial.trunk_id.as_ref());
+    count_failover(outcome);
+    true
 }
 
 /// Sends the INVITE to the trunk that was found. Without one, the call fails as its last attempt did.
-pub(crate) fn handle_found(call: &mut LiveCall, next: NextTrunk, cx: &mut CallContext<'_>) {
+pub(crate) fn handle_found(
+    call: &mut LiveCall,
+    found: Option<Box<FoundTrunk>>,
+    cx: &mut CallContext<'_>,
+) {
     let Side::Outbound(outbound) = &mut call.side else {
         return;
     };
-    let Some(outcome) = outbound.attempt.as_ref().and_then(TrunkAttempt::failure) else {
+    let Some((outcome, search)) = outbound
+        .attempt
+        .as_mut()
+        .and_then(TrunkAttempt::take_search)
+    else {
         return;
     };
+    if let Some(reason) = search.end {
+        return call.carry_out_end(reason, cx);
+    }
     let reason = outbound.failure.as_ref().map(|why| why.reason);
     let refusal = Input::Refused(reason.unwrap_or(ReasonCode::TrunkFailed));
-    let is_displaced = outbound
-        .attempt
-        .as_ref()
-        .is_some_and(TrunkAttempt::is_displaced);
-    let found = match next {
-        NextTrunk::Elsewhere(Successor(successor)) => {
-            let requester =
-                std::mem::replace(&mut outbound.requester, Requester::none(Span::none()));
-            // The task has ended if the node shuts down.
-            let _ = successor.send(requester);
-            count_failed_attempt(outbound.request.dial.trunk_id.as_ref());
-            count_failover(outcome);
-            return fence::drop_call(call, ReasonCode::TakenOver, cx);
-        }
-        NextTrunk::Here(_) if is_displaced => return call.end(ReasonCode::DuplicateIdentity, cx),
-        NextTrunk::Here(found) => found,
-        NextTrunk::None => return call.feed(refusal, cx),
+    let found = match found {
+        Some(_) if search.is_displaced => return call.end(ReasonCode::DuplicateIdentity, cx),
+        Some(found) => found,
+        None => return call.feed(refusal, cx),
     };
     match send_invite(&mut call.sip(), &found, cx) {
         Ok(()) => {
