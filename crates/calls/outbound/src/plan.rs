@@ -297,7 +297,24 @@ impl Planner<'_> {
         let position = self.gateways.iter().position(|one| Some(one.node) == only);
         let gateways = position.map_or(&self.gateways[..], |at| &self.gateways[at..=at]);
         let round_trip = |node| self.state.round_trip(node);
-        place(&self.catalog, wanted, gateways, here, round_trip)
+        let of_route = of_outbound(&self.catalog, wanted.trunk, wanted.country);
+        let Some(residency) = of_route.and_then(|regions| regions.intersection(wanted.residency))
+        else {
+            let text =
+                "the call's regions and the country routes of its trunk have no region in common";
+            return Placed {
+                outcome: Err(Unplaced {
+                    reason: ReasonCode::OutsideRegions,
+                    text: text.to_owned(),
+                }),
+                steps: Vec::new(),
+            };
+        };
+        let wanted = PlacementRequest {
+            residency: &residency,
+            ..*wanted
+        };
+        place(&self.catalog, &wanted, gateways, here, round_trip)
     }
 
     fn attempt(

@@ -122,14 +122,6 @@ impl LiveCall {
         }
     }
 
-    /// Carries out the end of an unanswered outbound call, which its state machine has decided earlier.
-    pub(super) fn carry_out_end(&mut self, reason: ReasonCode, cx: &mut CallContext<'_>) {
-        for output in [Output::Cancel(reason), Output::Release(reason)] {
-            self.carry_out(output, cx);
-        }
-        self.drive(cx);
-    }
-
     /// Carries out one action of the script. Returns the resulting input.
     #[expect(
         clippy::wildcard_enum_match_arm,
@@ -234,7 +226,7 @@ impl LiveCall {
     }
 
     /// Carries out one output. Returns the resulting input, if it is known at once.
-    fn carry_out(&mut self, output: Output, cx: &mut CallContext<'_>) -> Option<Input> {
+    pub(super) fn carry_out(&mut self, output: Output, cx: &mut CallContext<'_>) -> Option<Input> {
         if matches!(output, Output::CheckPin(_)) {
             // This output has the PIN in clear.
             tracing::debug!(call = %self.id, output = %"CheckPin", "a call carries out an output");

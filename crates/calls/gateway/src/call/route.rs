@@ -154,7 +154,7 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
             reroute::handle_found(call, Some(found), cx);
         }
         CallCommand::NextTrunk(NextTrunk::Elsewhere(successor)) => {
-            if reroute::let_go(call, successor) {
+            if reroute::let_go(&mut call.side, successor) {
                 fence::drop_call(call, ReasonCode::TakenOver, cx);
             }
         }

@@ -8,9 +8,6 @@ use tandem_model::{CallStatus, attribute};
 use super::HostedRoom;
 use crate::{Join, ParticipantHandle};
 
-/// The attributes that describe a call and its trunk. The others are the application's.
-const CALL_ATTRIBUTES: &str = "sip.";
-
 impl HostedRoom {
     /// Frees the place of a callee for its next gateway, and gives `join` all that the application has set meanwhile. Returns
     /// the generation of the new handle, which is 0 for any other join.
@@ -32,11 +29,11 @@ impl HostedRoom {
             join.metadata = saved.metadata;
             join.restrictions = saved.restrictions;
         }
-        let is_of_call = |name: &str| name.starts_with(CALL_ATTRIBUTES);
-        join.attributes.retain(|name, _| is_of_call(name));
+        join.attributes
+            .retain(|name, _| attribute::describes_phone(name));
         let kept = former.attributes.into_iter();
         join.attributes
-            .extend(kept.filter(|(name, _)| !is_of_call(name)));
+            .extend(kept.filter(|(name, _)| !attribute::describes_phone(name)));
         let generation = self
             .generation_by_callee
             .get(&former.sid)

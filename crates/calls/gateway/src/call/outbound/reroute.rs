@@ -84,8 +84,8 @@ impl Outbound {
 }
 
 /// Gives the requester of a call to the task that has passed it on. Returns whether the call still waited for that.
-pub(crate) fn let_go(call: &mut LiveCall, Successor(successor): Successor) -> bool {
-    let Side::Outbound(outbound) = &mut call.side else {
+pub(in crate::call) fn let_go(side: &mut Side, Successor(successor): Successor) -> bool {
+    let Side::Outbound(outbound) = side else {
         return false;
     };
     let Some((outcome, search)) = outbound
@@ -120,7 +120,10 @@ pub(crate) fn handle_found(
         return;
     };
     if let Some(reason) = search.end {
-        return call.carry_out_end(reason, cx);
+        for output in [Output::Cancel(reason), Output::Release(reason)] {
+            call.carry_out(output, cx);
+        }
+        return call.drive(cx);
     }
     let reason = outbound.failure.as_ref().map(|why| why.reason);
     let refusal = Input::Refused(reason.unwrap_or(ReasonCode::TrunkFailed));
