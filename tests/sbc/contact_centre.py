@@ -124,6 +124,7 @@ def registered_bot_gives_caller_back():
     """The gateway follows the REFER of an account itself, so the contact centre gets a new call."""
     with centre() as world:
         account = {"user": "bot", "password": BOT_PASSWORD, "outbound_trunk_id": add_outbound_trunk(world, "udp")}
+        account["allowed_destinations"] = ["US"]
         world.voter.insist("Admin/CreateSIPAccount", lambda: {"account": account})
         world.add_inbound_trunk({"attributes": {"tandem.ring.accounts": "bot", "tandem.headers.pass": "User-to-User"}})
         host = world.phone_hosts["us"]

@@ -582,6 +582,16 @@ mod tests {
     use super::*;
 
     #[test]
+    fn next_gateway_of_a_passed_call_is_no_rival() {
+        let id = CallId::from_random(1);
+        let mut protocol = Protocol::new(Process::default(), Config::default());
+        protocol.save(&id, Saved::default());
+        protocol.check_primary(2, &id, &CallCopy::default());
+        assert!(protocol.own.get(&id).is_some());
+        assert!(!protocol.notices.is_undelivered(2, &id));
+    }
+
+    #[test]
     fn outdated_copy_does_not_continue_an_ended_call() {
         let [ended, moved, unwritten] = [1, 2, 3].map(CallId::from_random);
         let mut recovered = Recovered::default();

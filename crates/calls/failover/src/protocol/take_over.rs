@@ -600,6 +600,10 @@ impl Protocol {
     /// Tells a node that has sent the copy of a call if it is not the call's only primary.
     pub(super) fn check_primary(&mut self, node: NodeId, id: &CallId, copy: &CallCopy) {
         self.correct(node, id, copy.epoch);
+        // Before any take-over, two nodes have a call only while one passes it on to the gateway of its next trunk.
+        if copy.saved_epoch == 0 {
+            return;
+        }
         // Both nodes have taken the call over in one epoch, without knowing of each other.
         let is_rival =
             |call: &OwnCall| call.state == State::Carried && call.copy.epoch == copy.saved_epoch;
@@ -626,7 +630,7 @@ impl Protocol {
         let is_tied = |(id, epoch): &(CallId, u32)| {
             let own_move = self.tombstones.after(id, 0);
             self.own.get(id).is_some_and(|call| match call.state {
-                State::Carried => call.copy.epoch == *epoch,
+                State::Carried => call.copy.epoch == *epoch && *epoch > 0,
                 State::Trying(attempt) => attempt.kind == AttemptKind::TieBreak,
                 State::Reported | State::Superseded => false,
             }) && own_move.is_some_and(|tombstone| tombstone.epoch == *epoch)
