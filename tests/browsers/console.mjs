@@ -250,7 +250,7 @@ async function accounts() {
   await inspect("account-editor");
   await review();
   await confirm("Save", "No phone is registered.");
-  await edit({"Allowed destinations": "DE\n"}, "Updated account ann");
+  await edit({"Allowed destinations": "DE\nAT\n"}, "Updated account ann");
   await register("ann", password, "Desk phone 1.0");
   await api("SetMessageWaiting", {sip_account_id: "ann", messages: {new: 2}});
   await see("2 new messages");
