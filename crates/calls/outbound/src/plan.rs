@@ -59,7 +59,7 @@ pub trait LiveState {
 pub struct Planner<'a> {
     /// The settings of the cluster.
     pub cluster: Arc<ClusterCatalog>,
-    /// Those of the call's project.
+    /// The settings of the call's project.
     pub catalog: Arc<ProjectCatalog>,
     /// All gateways.
     pub gateways: Vec<GatewayView>,

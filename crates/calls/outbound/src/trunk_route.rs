@@ -39,7 +39,7 @@ pub struct TrunkRoute {
     pub earlier: Option<EarlierAttempts>,
 }
 
-/// What a call brings from the gateway that passes it on.
+/// The attempts that a call has made before another gateway passed it on.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct EarlierAttempts {
     /// For the call's record, oldest first.
@@ -100,7 +100,7 @@ impl TrunkRouter {
         self.resolve_counting(catalog, id, dialled, 1)
     }
 
-    /// What [`Self::resolve`] would return next. Without a number, a set offers the trunks of all its routes.
+    /// The next result of [`Self::resolve`], without counting a call. Without a number, a set offers the trunks of all its routes.
     #[must_use]
     pub fn preview(
         &self,

@@ -59,7 +59,7 @@ pub(crate) fn candidates(
     trunks
 }
 
-/// Those of the [`candidates`] that lead to the host of a target. None if the call's own trunk does, because stored trunks
+/// The [`candidates`] that lead to the host of a target. None if the call's own trunk does, because stored trunks
 /// keep separate limits.
 pub(crate) async fn trunks_at(
     request: &OutboundRequest,

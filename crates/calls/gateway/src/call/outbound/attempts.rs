@@ -42,7 +42,7 @@ enum State {
     },
 }
 
-/// What happens to a call while its next trunk is being sought. Another gateway may have the call by then, so nothing that
+/// The deferred events of a call whose next trunk is being sought. Another gateway may have the call by then, so nothing that
 /// ends it is carried out before the result is known.
 #[derive(Default)]
 pub(super) struct Search {
