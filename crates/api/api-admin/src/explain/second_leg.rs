@@ -5,10 +5,9 @@ use tandem_api_calls::attempts_to_wire;
 use tandem_call::ringing::Failure;
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{Attempt, BuiltInRule, Routed, emergency};
-use tandem_model::{Account, CallId, Fallback, PhoneNumber, Residency, RoomName};
+use tandem_model::{Account, CallId, DispatchRule, Fallback, PhoneNumber, Residency, RoomName};
 use tandem_outbound::plan::first_attempt;
-use tandem_outbound::{Dial, NamedTrunk, OutboundRequest};
-use tandem_usage::CallOwner;
+use tandem_outbound::{Dial, OutboundRequest, OutsideCall};
 use tandem_wire::admin as wire;
 
 use super::ExplainService;
@@ -22,17 +21,14 @@ pub(super) struct FirstLeg<'a> {
     pub(super) residency: Residency,
 }
 
-/// Where a second leg goes, and whose limits it meets.
-struct Callee {
-    trunk: NamedTrunk,
-    owner: CallOwner,
-    is_emergency: bool,
-}
-
 impl ExplainService {
     /// Adds the plan. If no attempt is possible, the call gets that refusal, unless it waits on.
     pub(super) fn add_second_leg(&self, answer: &mut wire::ExplainResponse, first: &FirstLeg<'_>) {
-        let Some(request) = self.callee(first).and_then(|callee| request(callee, first)) else {
+        let router = self.outbound.router();
+        let preview = |call: OutsideCall<'_>| {
+            call.preview(first.catalog, router, |number| first.request(number))
+        };
+        let Some(request) = first.outside_call().and_then(preview) else {
             return;
         };
         let plan = self.outbound.plan(&request);
@@ -54,91 +50,59 @@ impl ExplainService {
             answer.status = Failure::Unplaced(refusal.reason).status_for_caller().into();
         }
     }
-
-    fn callee(&self, first: &FirstLeg<'_>) -> Option<Callee> {
-        let FirstLeg { catalog, call, .. } = *first;
-        let rule = first
-            .routed
-            .last_rule()
-            .filter(|_| first.routed.room.is_some())?;
-        let router = self.outbound.router();
-        let dialled = PhoneNumber::new(call.called);
-        let mut owner = CallOwner::default();
-        let ordinary = |trunk, number| Some((router.preview(catalog, trunk, number)?, false));
-        let urgent = |trunk, number, home| {
-            Some((
-                router.resolve_emergency(catalog, trunk, &number, home)?,
-                true,
-            ))
-        };
-        let (trunk, is_emergency) = match BuiltInRule::of(rule.id.as_str()) {
-            Some(BuiltInRule::Account) => return None,
-            Some(BuiltInRule::DialOut) => {
-                let options = first.account?.spec.options();
-                owner.narrowed = options.allowed_destinations.clone();
-                ordinary(options.outbound_trunk.as_ref()?, &dialled)?
-            }
-            Some(BuiltInRule::Emergency) => {
-                let account = first.account?;
-                let number = PhoneNumber::new(emergency::number(catalog, account, call.called)?);
-                let home = emergency::homes(catalog, account).first().copied();
-                urgent(
-                    account.spec.options().outbound_trunk.as_ref()?,
-                    number,
-                    home,
-                )?
-            }
-            None => {
-                let policy = rule.spec.attributes.ring_policy()?;
-                match policy
-                    .fallback
-                    .as_ref()
-                    .filter(|_| policy.accounts.is_empty())?
-                {
-                    Fallback::Number(number, trunk) => ordinary(trunk, number)?,
-                    Fallback::Dialled(trunk) => {
-                        let pbx = first.routed.trunk();
-                        if emergency::is_from_pbx(catalog, pbx, rule, call.source, call.called) {
-                            let number = emergency::number_at_trunk(catalog, trunk, call.called)?;
-                            urgent(
-                                trunk,
-                                number,
-                                catalog.first_trunk(trunk)?.spec.home_country(),
-                            )?
-                        } else {
-                            let options = pbx.and_then(|pbx| pbx.spec.options.as_ref());
-                            let allowed =
-                                options.map(|options| options.limits.destinations.clone());
-                            owner.narrowed = allowed.unwrap_or_default();
-                            ordinary(trunk, &dialled)?
-                        }
-                    }
-                    Fallback::Account(_)
-                    | Fallback::Agent(_)
-                    | Fallback::Room(_)
-                    | Fallback::Rule(_) => {
-                        return None;
-                    }
-                }
-            }
-        };
-        owner.account = call.account.cloned();
-        Some(Callee {
-            trunk,
-            owner,
-            is_emergency,
-        })
-    }
 }
 
-fn request(callee: Callee, first: &FirstLeg<'_>) -> Option<OutboundRequest> {
-    let dial = Dial::from_trunk(callee.trunk.with_first_number())?;
-    let id = CallId::from_random(rand::random()).in_project(first.catalog.project_id());
-    let room = RoomName::try_new("dry-run").expect("the name is valid");
-    Some(OutboundRequest {
-        owner: callee.owner,
-        is_emergency: callee.is_emergency,
-        residency: first.residency.clone(),
-        ..OutboundRequest::new(id, dial, room, first.catalog.revision())
-    })
+impl<'a> FirstLeg<'a> {
+    fn outside_call(&self) -> Option<OutsideCall<'a>> {
+        let rule = self
+            .routed
+            .last_rule()
+            .filter(|_| self.routed.room.is_some())?;
+        let dialled = self.call.called;
+        match BuiltInRule::of(rule.id.as_str()) {
+            Some(BuiltInRule::Account) => None,
+            Some(BuiltInRule::DialOut) => {
+                OutsideCall::dialled_by_account(self.account?, dialled, self.call.is_private)
+            }
+            Some(BuiltInRule::Emergency) => {
+                OutsideCall::emergency_of_account(self.catalog, self.account?, dialled)
+            }
+            None => self.forwarded_by(rule),
+        }
+    }
+
+    fn forwarded_by(&self, rule: &'a DispatchRule) -> Option<OutsideCall<'a>> {
+        let policy = rule.spec.attributes.ring_policy()?;
+        let (pbx, dialled) = (self.routed.trunk(), self.call.called);
+        match policy
+            .fallback
+            .as_ref()
+            .filter(|_| policy.accounts.is_empty())?
+        {
+            Fallback::Number(number, trunk) => Some(OutsideCall::forwarded(trunk, number)),
+            Fallback::Dialled(trunk)
+                if emergency::is_from_pbx(self.catalog, pbx, rule, self.call.source, dialled) =>
+            {
+                OutsideCall::emergency_of_pbx(self.catalog, trunk, dialled)
+            }
+            Fallback::Dialled(trunk) => {
+                let options = pbx.and_then(|pbx| pbx.spec.options.as_ref());
+                let allowed = options.map(|options| options.limits.destinations.clone());
+                OutsideCall::dialled(trunk, dialled, allowed.unwrap_or_default())
+            }
+            Fallback::Account(_) | Fallback::Agent(_) | Fallback::Room(_) | Fallback::Rule(_) => {
+                None
+            }
+        }
+    }
+
+    fn request(&self, number: PhoneNumber) -> OutboundRequest {
+        let id = CallId::from_random(rand::random()).in_project(self.catalog.project_id());
+        let dial = Dial::new(number, PhoneNumber::new(self.call.caller));
+        let room = RoomName::try_new("dry-run").expect("the name is valid");
+        let mut request = OutboundRequest::new(id, dial, room, self.catalog.revision());
+        request.owner.account = self.call.account.cloned();
+        request.residency = self.residency.clone();
+        request
+    }
 }

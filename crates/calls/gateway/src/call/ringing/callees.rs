@@ -10,13 +10,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::ProjectCatalog;
+use tandem_dispatch::BuiltInRule;
 use tandem_dispatch::parties::escaped;
-use tandem_dispatch::{BuiltInRule, emergency};
 use tandem_model::{
-    Account, CallOrigin, CountryCode, Fallback, ForwardingReason, PhoneNumber, RingPolicy,
-    RingStrategy, RoomName, TrunkId, international, international_prefix,
+    Account, CallOrigin, Fallback, ForwardingReason, PhoneNumber, RingPolicy, RingStrategy,
+    RoomName, TrunkId, international, international_prefix,
 };
-use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, RingStep, RingSteps};
+use tandem_outbound::{Dial, OutboundRequest, OutsideCall, RingStep, RingSteps};
 
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
@@ -151,13 +151,10 @@ impl Callees<'_> {
         if let Some(request) = self.emergency_of_pbx(trunk) {
             return Some(request);
         }
-        let number = PhoneNumber::new(&self.call.info.called);
-        number
-            .check()
-            .ok()
-            .filter(|()| !number.as_str().is_empty())?;
-        let mut request = self.number(&number, trunk)?;
-        request.owner = self.call.call_owner();
+        let owner = self.call.call_owner();
+        let call = OutsideCall::dialled(trunk, &self.call.info.called, owner.narrowed.clone())?;
+        let mut request = self.over_trunk(call)?;
+        request.owner = owner;
         request.dial.origin = CallOrigin {
             is_withheld: self.call.info.is_private,
             ..CallOrigin::default()
@@ -189,32 +186,30 @@ impl Callees<'_> {
 
     /// The call to a number over the trunk of the peer's account, within the account's destinations and quota.
     fn outside(&self, dialled: &str) -> Option<OutboundRequest> {
-        let account = &self.call.info.account.as_ref()?.id;
-        let account = self.catalog.accounts().by_id(account.as_str())?;
-        let options = Some(account.spec.options()).filter(|options| !options.is_disabled)?;
-        let number = PhoneNumber::new(dialled);
-        number.check().ok()?;
-        let mut request = self.number(&number, options.outbound_trunk.as_ref()?)?;
-        request.owner.narrowed = options.allowed_destinations.clone();
-        if !self.call.hides_number() {
-            request.dial.show_number_of(account);
-        }
-        Some(request)
+        let hides_number = self.call.hides_number();
+        self.over_trunk(OutsideCall::dialled_by_account(
+            self.own_account()?,
+            dialled,
+            hides_number,
+        )?)
     }
 
     /// The call to an emergency number of the peer's account; `None` for other numbers.
     fn emergency(&self, dialled: &str) -> Option<OutboundRequest> {
-        let account = self.call.info.account_id()?;
-        let account = self.catalog.accounts().by_id(account.as_str())?;
-        let number = PhoneNumber::new(emergency::number(&self.catalog, account, dialled)?);
-        let home = emergency::homes(&self.catalog, account).first().copied();
-        let trunk = account.spec.options().outbound_trunk.as_ref()?;
-        let mut request = self.emergency_over(trunk, &number, home)?;
-        if self.may_show_number_of(account, &request.dial) {
-            request.dial.show_number_of(account);
-        }
+        let account = self.own_account()?;
+        let mut request = self.over_trunk(OutsideCall::emergency_of_account(
+            &self.catalog,
+            account,
+            dialled,
+        )?)?;
         request.dial.display_name = Some(account.spec.name.clone()).filter(|name| !name.is_empty());
         Some(request)
+    }
+
+    /// The present settings of the peer's account.
+    fn own_account(&self) -> Option<&Account> {
+        let id = self.call.info.account_id()?;
+        self.catalog.accounts().by_id(id.as_str()).map(Arc::as_ref)
     }
 
     /// `None` unless the intake has admitted the call as the emergency call of a PBX.
@@ -224,9 +219,11 @@ impl Callees<'_> {
             return None;
         };
         // A routing callback may have named another trunk since.
-        let number = emergency::number_at_trunk(&self.catalog, trunk, &info.called)?;
-        let home = self.catalog.first_trunk(trunk)?.spec.home_country();
-        let mut request = self.emergency_over(trunk, &number, home)?;
+        let mut request = self.over_trunk(OutsideCall::emergency_of_pbx(
+            &self.catalog,
+            trunk,
+            &info.called,
+        )?)?;
         request.inheritance.pbx = inbound.trunk.as_ref().map(|pbx| pbx.id.clone());
         self.show_first_allowed([&PhoneNumber::new(&info.caller)], &mut request.dial);
         request
@@ -236,53 +233,26 @@ impl Callees<'_> {
         Some(request)
     }
 
-    fn emergency_over(
-        &self,
-        trunk: &TrunkId,
-        number: &PhoneNumber,
-        home: Option<CountryCode>,
-    ) -> Option<OutboundRequest> {
-        let router = self.node.services.outbound.router();
-        let mut request =
-            self.over(router.resolve_emergency(&self.catalog, trunk, number, home)?)?;
-        request.is_emergency = true;
-        // The emergency service finds the caller's address by its number, and calls it back, so it is never withheld.
-        request.dial.origin = CallOrigin {
-            evidence: self
-                .call
-                .info
-                .emergency
-                .as_deref()
-                .cloned()
-                .unwrap_or_default(),
-            ..CallOrigin::default()
-        };
-        Some(request)
-    }
-
-    /// Whether every trunk that a call may try accepts the account's number. A lent one refuses a number that is not reserved.
-    fn may_show_number_of(&self, account: &Account, dial: &Dial) -> bool {
-        let may_use_lent_trunk = dial
-            .route
-            .iter()
-            .flat_map(|route| &route.untried)
-            .chain(&dial.trunk_id)
-            .any(|id| self.catalog.is_lent(id));
-        let number = account.spec.number.as_ref();
-        !may_use_lent_trunk || number.is_some_and(|number| self.catalog.has_reserved(number))
-    }
-
-    /// The call to a number over a trunk. The peer's account pays for it, also if a rule has chosen the number.
+    /// The call to a number over a trunk.
     pub(super) fn number(&self, number: &PhoneNumber, trunk: &TrunkId) -> Option<OutboundRequest> {
-        let router = self.node.services.outbound.router();
-        self.over(router.resolve(&self.catalog, trunk, number)?)
+        self.over_trunk(OutsideCall::forwarded(trunk, number))
     }
 
-    fn over(&self, trunk: NamedTrunk) -> Option<OutboundRequest> {
-        let mut request = self.request(trunk.number.clone());
-        request.dial.use_trunk(trunk.with_first_number())?;
+    /// The peer's account pays for the call, also if a rule has chosen the number.
+    fn over_trunk(&self, call: OutsideCall<'_>) -> Option<OutboundRequest> {
+        let router = self.node.services.outbound.router();
+        let mut request = call.request(&self.catalog, router, |number| self.request(number))?;
         request.owner.account = self.call.info.account_id().cloned();
-        request.dial.origin.is_withheld = origin::is_withheld(self.call);
+        if request.is_emergency {
+            // The emergency service finds the caller's address by its number, and calls it back, so it is never withheld.
+            let evidence = self.call.info.emergency.as_deref();
+            request.dial.origin = CallOrigin {
+                evidence: evidence.cloned().unwrap_or_default(),
+                ..CallOrigin::default()
+            };
+        } else {
+            request.dial.origin.is_withheld = origin::is_withheld(self.call);
+        }
         Some(self.with_own_identity(request))
     }
 
