@@ -2,6 +2,7 @@
 
 use std::net::SocketAddr;
 
+use tandem_call_log::CallRecord;
 use tandem_sip_proto::digest::Credentials;
 use tandem_sip_proto::{HeaderName, Limits, Message, Method, Transport, Uri};
 use tandem_sip_trace::{Capture, Captured, Direction, MediaFact, TraceEvent};
@@ -45,6 +46,27 @@ impl Evidence {
             }
         }
         evidence
+    }
+
+    /// Drops an INVITE and a response that are not those of an outbound call's last attempt. A gateway that has passed a
+    /// call on still has the trace of its own attempt when it takes the call over.
+    pub(super) fn at_last_attempt(self, record: &CallRecord) -> Self {
+        let last = record
+            .details
+            .attempts
+            .last()
+            .and_then(|attempt| attempt.status);
+        let traced = self.response.as_ref().map(Message::status);
+        if last
+            .zip(traced)
+            .is_some_and(|(last, traced)| last != traced)
+        {
+            return Self {
+                rtp: self.rtp,
+                ..Self::default()
+            };
+        }
+        self
     }
 
     fn add(&mut self, message: Message, source: Option<SocketAddr>) {

@@ -166,7 +166,7 @@ impl ExplainService {
             }
             ApplicationFailures::new(&record, trace.as_ref()).amend(&mut answer);
             if let Some(routing) = &routing {
-                let evidence = Evidence::of(trace);
+                let evidence = Evidence::of(trace).at_last_attempt(&record);
                 Diagnosis::new(&record, routing.catalog(), evidence).amend(&mut answer);
             }
             let oldest = this.plane.cluster_catalog().compaction().cut.revision;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
 use tandem_sip_proto::{Message, Method};
-use tandem_test_kit::{Phone, RtpPeer, SipSocket, response, talk, until};
+use tandem_test_kit::{Phone, RtpPeer, SipSocket, response, talk, until, wait_until};
 
 use super::{ADMIN, NUMBER, attempts, call, extend, set_in_order, trunk};
 use crate::cluster::{Cluster, accept, create_rule_everywhere, placement};
@@ -254,6 +254,51 @@ fn callee_that_is_removed_on_its_way_ends_once() {
     cluster.ask(AP, "livekit.RoomService/RemoveParticipant", &callee);
     cluster.signal(US, "CONT");
     assert_eq!(carriers.only_record()["reason"], "removed");
+}
+
+#[test]
+fn first_gateway_explains_the_last_attempt_after_a_take_over() {
+    let mut carriers = Carriers::start("fall_back", "");
+    // The call cannot be taken over anywhere else.
+    carriers.cluster.tandem(EU, &["cluster", "drain", "1"]);
+    let (_, placed) = post(
+        carriers.cluster.http(AP),
+        CREATE,
+        &call(&carriers.set, NUMBER),
+    )
+    .expect("it answers");
+    carriers.fail_in_tokyo();
+    let callee = carriers.answer_at_backup();
+    let id = placed["sip_call_id"].as_str().expect("an id");
+    wait_until("the first gateway is the standby", || {
+        carriers
+            .cluster
+            .tandem(US, &["call", "show", id])
+            .contains("held by standby 2")
+    });
+    carriers.cluster.kill(US);
+    let (invite, sender) = carriers
+        .backup
+        .expect_with_sender("a re-INVITE", |message| {
+            message.is_request()
+                && message.method() == Method::Invite
+                && message.to().is_ok_and(|to| to.tag().is_some())
+        });
+    assert_eq!(sender.ip(), carriers.cluster.ip(AP));
+    carriers.backup.send(
+        accept(&invite, callee.address().port()).replace(";tag=p;tag=p", ";tag=p"),
+        sender,
+    );
+
+    let request = json!({"call_id": placed["sip_call_id"]});
+    let explained = carriers
+        .cluster
+        .ask(AP, "tandem.admin.v1.Admin/Explain", &request);
+    let cause = explained["cause"].as_str().expect("a cause");
+    assert!(
+        cause.contains(&carriers.trunks[1]) && !cause.contains("answer was 503"),
+        "{cause}"
+    );
 }
 
 #[test]
