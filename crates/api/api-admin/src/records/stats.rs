@@ -51,6 +51,7 @@ impl StatsService {
         context.caller.check(Grant::SipRead)?;
         let by = grouping(&request)?;
         let period = period(&request)?;
+        tandem_api_calls::trunk_filter(&request.trunk_id)?;
         let catalog = self.plane.catalog();
         let scopes = Scopes::new(&context.caller, &self.plane.customers(), &request, by)?;
         // The rows of `Dimension::All` cannot be filtered by trunk, so the total of one trunk is read from those of

@@ -22,7 +22,7 @@ use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallQuery, CallState, Direction};
 use tandem_call_store::{StoredCall, Table};
-use tandem_model::{PhoneNumber, ProjectScope, ReasonCode};
+use tandem_model::{PhoneNumber, ProjectScope, ReasonCode, RouteSet};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
@@ -370,7 +370,7 @@ fn query(request: &wire::ListCallsRequest, hides_numbers: bool) -> Result<CallQu
         max_mos: max_mos(request.max_mos)?,
         agent: &request.agent_name,
         node: Some(request.node_id).filter(|node| *node != 0),
-        trunk: &request.trunk_id,
+        trunk: trunk_filter(&request.trunk_id)?,
         rule: &request.rule_id,
         room: &request.room_name,
         since: request.since.map(time),
@@ -398,6 +398,18 @@ fn max_mos(wanted: Option<f32>) -> Result<Option<f32>, ApiError> {
         }
         Some(_) | None => Ok(wanted),
     }
+}
+
+/// Checks the `trunk_id` by which calls are filtered.
+///
+/// # Errors
+/// It is the id of a route set. Calls are stored by their trunks, so it would match none.
+pub fn trunk_filter(id: &str) -> Result<&str, ApiError> {
+    if id.starts_with(RouteSet::ID_PREFIX) {
+        let text = format!("trunk_id: {id:?} is a route set: write the id of one of its trunks");
+        return Err(ApiError::invalid(text).with("field", "trunk_id"));
+    }
+    Ok(id)
 }
 
 fn invalid(field: &'static str, value: &str, expected: &str) -> ApiError {

@@ -50,6 +50,10 @@ fn refused_attempts_count_at_their_trunk() {
     let asr = ask("GetCallStats", json!({"trunk_id": first}))["total"]["stats"]["asr"].as_f64();
     assert_eq!(asr.map(|asr| format!("{asr:.2}")).as_deref(), Some("0.33"));
 
+    for method in ["GetCallStats", "ListCalls"] {
+        let error = ask(method, json!({"trunk_id": testbed.set}));
+        assert_eq!(error["meta"]["field"], "trunk_id", "{error}");
+    }
     for (filter, count) in [
         (json!({"trunk_id": first}), 12),
         (json!({"trunk_id": first, "final_status": 503}), 8),
