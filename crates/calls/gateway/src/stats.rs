@@ -19,7 +19,7 @@ pub(crate) fn count_attempt(record: &CallRecord) {
         Some(duration) => series.ended_answered(duration),
         None => series.ended_unanswered(record.blame()),
     }
-    if let Some(delay) = record.times.post_dial_delay() {
+    if let Some(delay) = record.post_dial_delay_at_trunk() {
         series.record_pdd(delay);
     }
     if let Some(mos) = record.mos() {

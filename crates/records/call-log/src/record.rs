@@ -156,6 +156,22 @@ impl CallRecord {
         self.verdict.as_ref()?.trunk.as_ref()
     }
 
+    /// The post-dial delay of the call's last trunk, without the time that earlier trunks have taken.
+    #[must_use]
+    pub fn post_dial_delay_at_trunk(&self) -> Option<Duration> {
+        let attempts = &self.details.attempts;
+        let first = attempts
+            .iter()
+            .position(|attempt| attempt.trunk.as_ref() == self.trunk());
+        let started = first
+            .filter(|at| *at > 0)
+            .map_or(self.times.started, |at| attempts[at].started);
+        Some(between(
+            started,
+            self.times.ringing.or(self.times.answered)?,
+        ))
+    }
+
     /// The other trunks that the call has tried, each with its last status. A route set only leaves a trunk that has failed
     /// the call.
     #[must_use]

@@ -276,9 +276,13 @@ impl Sums {
         }
     }
 
-    /// The sums as a dimension counts them. A trunk has delivered its call even if the application then fails.
-    pub(crate) fn counted_in(mut self, dimension: Dimension) -> Self {
+    /// The sums as a dimension counts them. A trunk has delivered its call even if the application then fails, and
+    /// does not answer for the delay of earlier trunks.
+    pub(crate) fn counted_in(mut self, dimension: Dimension, record: &CallRecord) -> Self {
         if dimension == Dimension::Trunk {
+            if let Some(delay) = record.post_dial_delay_at_trunk() {
+                self.set(Sum::PddMicros, delay.as_micros());
+            }
             self.0[Sum::Effective as usize] += self.0[Sum::ApplicationFailures as usize];
         }
         self

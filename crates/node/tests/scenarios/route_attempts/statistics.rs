@@ -1,10 +1,39 @@
 //! Each attempt counts at its own trunk, and each call once.
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 use tandem_test_kit::until;
 
 use super::{ADMIN, Testbed};
 use crate::hostile::ended;
+
+/// The time that a carrier takes to fail.
+const DELAY: Duration = Duration::from_millis(200);
+
+#[test]
+fn backup_does_not_answer_for_the_delay_of_the_first_trunk() {
+    let testbed = Testbed::start("", &[json!({}), json!({})]);
+    testbed.place(&Value::Null);
+    let invite = testbed.carriers[0].expect("INVITE");
+    testbed.carriers[0].answer(&invite, 100, "", "");
+    std::thread::sleep(DELAY);
+    testbed.carriers[0].answer(&invite, 503, "refused", "");
+    let invite = testbed.carriers[1].expect("INVITE");
+    testbed.carriers[1].answer(&invite, 180, "rung", "");
+    testbed.carriers[1].answer(&invite, 486, "rung", "");
+    let pdd = |filter: Value| {
+        until("the call is counted", || {
+            let (_, stats) = testbed.node.post(&format!("{ADMIN}/GetCallStats"), &filter);
+            stats["total"]["stats"]["pdd_seconds"].as_f64()
+        })
+    };
+    let (of_call, of_backup) = (pdd(json!({})), pdd(json!({"trunk_id": testbed.trunks[1]})));
+    assert!(
+        of_call - of_backup >= DELAY.as_secs_f64(),
+        "{of_call} and {of_backup}"
+    );
+}
 
 #[test]
 fn refused_attempts_count_at_their_trunk() {

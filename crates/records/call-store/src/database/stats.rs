@@ -75,14 +75,14 @@ impl StatsChanges {
         // Summed under borrowed keys first, because the calls of a batch share few groups.
         let mut totals = HashMap::<_, Sums, RandomState>::default();
         for call in calls.into_iter().filter(|call| is_counted(table, call)) {
-            let sums = sign(Sums::of(&call.record));
+            let sums = Sums::of(&call.record);
             let minute = round_down(call.record.times.started.unix_nanos, MINUTE * NANOS);
             for &dimension in Dimension::ALL {
                 let group = Group::of(dimension, &call.record, &call.region);
                 totals
                     .entry((group, call.origin, minute))
                     .or_default()
-                    .add(sums.counted_in(dimension).values());
+                    .add(sign(sums.counted_in(dimension, &call.record)).values());
             }
             for (trunk, _) in call.record.failed_trunks() {
                 let group = Group::of_failed_trunk(&call.record, trunk);
