@@ -11,7 +11,9 @@
 use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, InboundTrunk, ReasonCode};
-use tandem_outbound::toll::{OperatorCarrier, TollPolicy, check_active, takes_header};
+use tandem_outbound::toll::{
+    OperatorCarrier, TollPolicy, inbound_budgets, status_of, takes_header,
+};
 use tandem_outbound::{OutboundRequest, TransferRequest};
 use tandem_telemetry::instruments;
 use tandem_usage::{Budget, CallOwner, Denied, NewDestination, QuotaOwner, Usage};
@@ -80,18 +82,6 @@ pub(crate) fn check_destination(
         .inspect_err(|denied| record_refusal(plane, request, denied))
 }
 
-/// The SIP status for a request that a limit refuses.
-pub(crate) fn status_of(denied: &Denied) -> u16 {
-    let temporary = [
-        (ReasonCode::CallsAtOnce, 486),
-        (ReasonCode::CallsPerSecond, 503),
-    ];
-    temporary
-        .iter()
-        .find(|one| one.0 == denied.reason)
-        .map_or(403, |one| one.1)
-}
-
 /// Checks and counts an outbound call. A refusal is recorded. A second check does not count the call again.
 pub(crate) fn admit_outbound(
     services: &Services,
@@ -122,18 +112,12 @@ pub(crate) fn admit_inbound(
     if is_emergency {
         return Ok(());
     }
-    let routing = services.plane.cluster_routing();
-    let project = routing.catalog().projects().get(call.project());
-    let of_trunk =
-        trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
-    let budgets = Vec::from_iter(
-        of_trunk
-            .into_iter()
-            .chain(project.map(|project| Budget::of_project(project))),
+    let budgets = inbound_budgets(
+        services.plane.cluster_routing().catalog(),
+        call.project(),
+        trunk,
     );
-    let admitted = project
-        .map_or(Ok(()), |project| check_active(project))
-        .and_then(|()| services.usage.admit(call, &budgets));
+    let admitted = budgets.and_then(|budgets| services.usage.admit(call, &budgets));
     admitted.map_err(|denied| {
         instruments::call_limited(denied.reason.code());
         // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 §21.5.4).

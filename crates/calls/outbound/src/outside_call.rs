@@ -97,6 +97,12 @@ impl<'a> OutsideCall<'a> {
         })
     }
 
+    /// Whether the call, and the inbound one that leads to it, pass all quotas.
+    #[must_use]
+    pub fn is_emergency(&self) -> bool {
+        matches!(self.kind, Kind::Emergency(_))
+    }
+
     /// Completes the request that `begin` makes for the number. The call takes its turn among the weights of a route set.
     /// `None` if the trunk is gone, has no route for the number, or has no number to show.
     pub fn request(

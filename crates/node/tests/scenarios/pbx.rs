@@ -273,6 +273,17 @@ fn emergency_call_of_a_pbx_passes_its_limits() {
         office.dial(DESK, number).expect_status(403);
     }
 
+    for (number, verdict, status) in [(DIALLED, "calls-per-day", 403), ("911", "enter", 200)] {
+        let request = json!({"from": DESK, "to": number, "source": "127.0.0.1"});
+        let (_, explained) = office
+            .node
+            .post("/twirp/tandem.admin.v1.Admin/Explain", &request);
+        assert_eq!(
+            json!([explained["verdict"], explained["status"]]),
+            json!([verdict, status])
+        );
+    }
+
     let mut pbx = office.dial(DESK, "911");
     let invite = carrier.expect("INVITE");
     assert!(text(&invite.0).starts_with("INVITE sip:911@"));

@@ -204,7 +204,7 @@ impl ExplainService {
                 account,
                 residency,
             };
-            self.add_second_leg(&mut answer, &first);
+            self.add_admission(&mut answer, &first);
         }
         add_residency(&mut answer, residency);
         Ok(answer)

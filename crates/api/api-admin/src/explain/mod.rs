@@ -38,6 +38,7 @@ use tandem_dispatch::Routing;
 use tandem_failover_io::Replication;
 use tandem_model::{ProjectId, Revision};
 use tandem_outbound::Outbound;
+use tandem_usage::Usage;
 use tandem_wire::admin as wire;
 
 use crate::objects::draft::DraftPlanner;
@@ -53,6 +54,7 @@ pub(crate) struct ExplainService {
     planner: DraftPlanner,
     records: Records,
     replication: Arc<Replication>,
+    usage: Arc<Usage>,
     warnings: Warnings,
 }
 
@@ -67,6 +69,7 @@ impl ExplainService {
             planner: DraftPlanner::new(handles),
             records,
             replication: Arc::clone(&handles.replication),
+            usage: Arc::clone(&handles.usage),
             warnings: handles.warnings.clone(),
         }
     }

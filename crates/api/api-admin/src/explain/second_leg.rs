@@ -1,13 +1,17 @@
-//! The plan of the outbound call that the inbound call of a dry run would make at once: a phone's outside call, or that of a
-//! rule that forwards.
+//! The parts of an inbound dry run that depend on the moment: the quotas of the call, and the plan of the outbound call that
+//! it would make at once, for a phone or for a rule that forwards.
 
 use tandem_api_calls::attempts_to_wire;
 use tandem_call::ringing::Failure;
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{Attempt, BuiltInRule, Routed, emergency};
-use tandem_model::{Account, CallId, DispatchRule, Fallback, PhoneNumber, Residency, RoomName};
+use tandem_model::{
+    Account, CallId, DispatchRule, Fallback, PhoneNumber, ReasonCode, Residency, RoomName,
+};
 use tandem_outbound::plan::first_attempt;
+use tandem_outbound::toll::{inbound_budgets, status_of};
 use tandem_outbound::{Dial, OutboundRequest, OutsideCall};
+use tandem_usage::Denied;
 use tandem_wire::admin as wire;
 
 use super::ExplainService;
@@ -22,8 +26,31 @@ pub(super) struct FirstLeg<'a> {
 }
 
 impl ExplainService {
-    /// Adds the plan. If no attempt is possible, the call gets that refusal, unless it waits on.
-    pub(super) fn add_second_leg(&self, answer: &mut wire::ExplainResponse, first: &FirstLeg<'_>) {
+    /// Adds the quota that refuses the call, or else the plan of its second leg.
+    pub(super) fn add_admission(&self, answer: &mut wire::ExplainResponse, first: &FirstLeg<'_>) {
+        match self.check_quotas(first) {
+            Ok(()) => self.add_second_leg(answer, first),
+            Err(denied) => {
+                answer.cause += &format!(" The call is refused: {}.", denied.text);
+                denied.reason.remedy().clone_into(&mut answer.remedy);
+                refuse(answer, denied.reason, status_of(&denied));
+            }
+        }
+    }
+
+    fn check_quotas(&self, first: &FirstLeg<'_>) -> Result<(), Denied> {
+        let is_emergency = first.outside_call().is_some_and(|call| call.is_emergency());
+        if is_emergency || first.routed.room.is_none() {
+            return Ok(());
+        }
+        let project = first.catalog.project_id();
+        let budgets =
+            inbound_budgets(&self.plane.cluster_catalog(), project, first.routed.trunk())?;
+        self.usage.check(&first.new_call_id(), &budgets)
+    }
+
+    /// If no attempt is possible, the call gets that refusal, unless it waits on.
+    fn add_second_leg(&self, answer: &mut wire::ExplainResponse, first: &FirstLeg<'_>) {
         let router = self.outbound.router();
         let preview = |call: OutsideCall<'_>| {
             call.preview(first.catalog, router, |number| first.request(number))
@@ -36,8 +63,16 @@ impl ExplainService {
         if request.is_emergency && first.account.is_none() {
             answer.cause += " It is an emergency call, and passes quotas and lists of countries.";
         }
-        let Some(obstacle) = first_attempt(&plan).and_then(|attempt| attempt.obstacle.as_ref())
-        else {
+        let Some(attempt) = first_attempt(&plan) else {
+            return;
+        };
+        let Some(obstacle) = &attempt.obstacle else {
+            let regions = &attempt.request.residency;
+            if *regions != first.residency {
+                answer.cause += &format!(
+                    " That call never leaves {regions}, so it fails if the caller has reached a gateway elsewhere."
+                );
+            }
             return;
         };
         let refusal = obstacle.refusal();
@@ -45,14 +80,23 @@ impl ExplainService {
         refusal.reason.remedy().clone_into(&mut answer.remedy);
         let rule = first.routed.last_rule();
         if rule.is_none_or(|rule| rule.spec.attributes.wait_policy().is_none()) {
-            refusal.reason.code().clone_into(&mut answer.verdict);
-            refusal.reason.code().clone_into(&mut answer.reason);
-            answer.status = Failure::Unplaced(refusal.reason).status_for_caller().into();
+            let status = Failure::Unplaced(refusal.reason).status_for_caller();
+            refuse(answer, refusal.reason, status);
         }
     }
 }
 
+fn refuse(answer: &mut wire::ExplainResponse, reason: ReasonCode, status: u16) {
+    reason.code().clone_into(&mut answer.verdict);
+    reason.code().clone_into(&mut answer.reason);
+    answer.status = status.into();
+}
+
 impl<'a> FirstLeg<'a> {
+    fn new_call_id(&self) -> CallId {
+        CallId::from_random(rand::random()).in_project(self.catalog.project_id())
+    }
+
     fn outside_call(&self) -> Option<OutsideCall<'a>> {
         let rule = self
             .routed
@@ -97,7 +141,7 @@ impl<'a> FirstLeg<'a> {
     }
 
     fn request(&self, number: PhoneNumber) -> OutboundRequest {
-        let id = CallId::from_random(rand::random()).in_project(self.catalog.project_id());
+        let id = self.new_call_id();
         let dial = Dial::new(number, PhoneNumber::new(self.call.caller));
         let room = RoomName::try_new("dry-run").expect("the name is valid");
         let mut request = OutboundRequest::new(id, dial, room, self.catalog.revision());

@@ -257,11 +257,16 @@ impl<'a> TollPolicy<'a> {
             .map_or(&default, |options| &options.limits.destinations);
         // Each row has a name for the error, a list, and whether the list applies even if it is empty. An empty list
         // that applies still refuses premium-rate numbers.
+        let caller = match (&self.owner.account, self.owner.key.is_empty()) {
+            (Some(_), _) => "account",
+            (None, true) => "inbound trunk",
+            (None, false) => "token",
+        };
         let lists = [
             // Without a stored trunk, only the key can allow premium-rate numbers.
             ("trunk", of_trunk, self.trunk.is_some()),
             ("API key", of_key, self.trunk.is_none()),
-            ("token or caller", &self.owner.narrowed, false),
+            (caller, &self.owner.narrowed, false),
             ("forwarded call", &self.owner.inherited, false),
         ];
         for (owner, list, applies_if_empty) in lists {
@@ -317,11 +322,38 @@ impl<'a> TollPolicy<'a> {
     }
 }
 
-/// Checks that a project is neither suspended nor closed.
+/// The quotas for which an inbound call counts: those of its trunk and of its project.
 ///
 /// # Errors
-/// [`Denied`].
-pub fn check_active(project: &Project) -> Result<(), Denied> {
+/// [`Denied`] if the project is not active.
+pub fn inbound_budgets(
+    cluster: &ClusterCatalog,
+    project: ProjectId,
+    trunk: Option<&InboundTrunk>,
+) -> Result<Vec<Budget>, Denied> {
+    let project = cluster.projects().get(project);
+    project.map_or(Ok(()), |project| check_active(project))?;
+    let of_trunk =
+        trunk.and_then(|trunk| Budget::of_trunk(&trunk.id, trunk.spec.options.as_deref()));
+    let of_project = project.map(|project| Budget::of_project(project));
+    Ok(of_trunk.into_iter().chain(of_project).collect())
+}
+
+/// The SIP status for a request that a limit refuses.
+#[must_use]
+pub fn status_of(denied: &Denied) -> u16 {
+    let temporary = [
+        (ReasonCode::CallsAtOnce, 486),
+        (ReasonCode::CallsPerSecond, 503),
+    ];
+    temporary
+        .iter()
+        .find(|one| one.0 == denied.reason)
+        .map_or(403, |one| one.1)
+}
+
+/// Checks that a project is neither suspended nor closed.
+fn check_active(project: &Project) -> Result<(), Denied> {
     match project.spec.state {
         ProjectState::Active => Ok(()),
         state @ (ProjectState::Suspended | ProjectState::Closed) => Err(Denied {

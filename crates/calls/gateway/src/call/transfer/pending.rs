@@ -6,6 +6,7 @@ use std::time::Duration;
 use tandem_call::{PendingStep, PendingTransfer, TransferredParty};
 use tandem_model::{CallId, RoomName, attribute};
 use tandem_outbound::OutboundRequest;
+use tandem_outbound::toll::status_of;
 use tandem_sip_proto::ReferRequest;
 
 use crate::call::CallContext;
@@ -123,7 +124,7 @@ pub(super) fn ring(referrer: Referrer, id: &CallId, target: OutboundRequest, cx:
         emergency::report_dialled(id, cx.services);
     }
     if let Err(denied) = toll::check_destination(&cx.services.plane, &target) {
-        let outcome = ReferOutcome::failed(toll::status_of(&denied), denied.reason);
+        let outcome = ReferOutcome::failed(status_of(&denied), denied.reason);
         return outcome.post(referrer, cx.command_sender);
     }
     let sender = cx.command_sender.clone();

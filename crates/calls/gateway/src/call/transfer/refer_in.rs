@@ -9,6 +9,7 @@
 use tandem_call::{Referral, SavedReferral, TransferredParty};
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{BranchRole, PhoneNumber, ReasonCode, TrunkId, attribute};
+use tandem_outbound::toll::status_of;
 use tandem_outbound::{Dial, NamedTrunk, OutboundRequest, OwnAddresses};
 use tandem_sip_io::{LookupError, Resolver};
 use tandem_sip_proto::locate::Destination;
@@ -171,12 +172,12 @@ fn request_over_trunk(
         // A route set checks each trunk when it chooses.
         if request.dial.route.is_none() {
             toll::check_destination(&node.services.plane, &request)
-                .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+                .map_err(|denied| Refused::new(status_of(&denied), denied.reason))?;
         }
         return Ok(as_branch(request, refer_request, catalog));
     }
     toll::admit_outbound(node.services, &request, replaces_own_call)
-        .map_err(|denied| Refused::new(toll::status_of(&denied), denied.reason))?;
+        .map_err(|denied| Refused::new(status_of(&denied), denied.reason))?;
     Ok(request)
 }
 
