@@ -174,9 +174,17 @@ impl LocalGateway {
 
     /// See [`Originate::save`].
     pub async fn save(&self, call: &CallId, change: CallChange) -> SaveOutcome {
-        match self.originate.get() {
-            Some(gateway) => gateway.save(call, change).await,
-            None => SaveOutcome::Needless,
+        let Some(gateway) = self.originate.get() else {
+            return SaveOutcome::Needless;
+        };
+        match (gateway.save(call, change).await, change) {
+            // The room has given the changed participant to the call's next gateway.
+            (SaveOutcome::Moved, CallChange::Participant(_))
+                if self.passed.gateway_of(call).is_some() =>
+            {
+                SaveOutcome::Needless
+            }
+            (outcome, _) => outcome,
         }
     }
 

@@ -192,7 +192,7 @@ impl HostedRoom {
             return false;
         }
         let Some(other) = self.state.participant(&join.identity) else {
-            return false;
+            return join.continues_callee();
         };
         let call = join.attributes.get(attribute::CALL_ID).map_or("", |id| id);
         let has_same_origin = matches!(&join.replaces, Replaces::SameOrigin(origin) if self.origin_by_caller.get(&other.sid) == Some(origin));

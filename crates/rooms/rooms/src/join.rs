@@ -65,6 +65,11 @@ impl Join {
             && CallStatus::of(&self.attributes) == Some(CallStatus::Dialing)
     }
 
+    /// Whether the participant may only enter in the place of its own call.
+    pub(crate) fn continues_callee(&self) -> bool {
+        self.replaces == Replaces::OwnCall && self.begins_to_dial()
+    }
+
     pub(crate) fn is_listening_stream(&self) -> bool {
         self.kind == ParticipantKind::Stream
             && self.attributes.contains_key(attribute::STREAM_LISTENS)
@@ -76,6 +81,9 @@ impl Join {
 pub enum Replaces {
     Anybody,
     Nobody,
+    /// Only the participant of its own call, which another gateway has dialled so far. If that one has been removed, the
+    /// new one is refused.
+    OwnCall,
     /// Only a caller with this origin, which names the trunk that has admitted it. Identities come from caller
     /// IDs, which a caller on another trunk can forge.
     SameOrigin(Box<str>),

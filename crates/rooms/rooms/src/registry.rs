@@ -162,6 +162,7 @@ impl Rooms {
                 self.check_join(&join, false)?;
                 room
             }
+            None if join.continues_callee() => return Err(JoinError::IdentityTaken),
             None => {
                 self.check_join(&join, true)?;
                 let room = self.room_for(&join);

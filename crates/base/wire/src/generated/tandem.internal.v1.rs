@@ -7232,6 +7232,9 @@ pub struct EnterRequest {
     /// Whether to answer `identity_taken` if another participant has the identity.
     #[prost(bool, tag = "15")]
     pub replaces_nobody: bool,
+    /// Whether to answer `identity_taken` unless the room has a participant of this same call, which is still being dialled.
+    #[prost(bool, tag = "150")]
+    pub continues_callee: bool,
     /// If set, the caller replaces only a caller that has entered with the same value.
     #[prost(string, tag = "16")]
     pub origin: ::prost::alloc::string::String,

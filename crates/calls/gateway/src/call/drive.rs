@@ -560,7 +560,8 @@ impl LiveCall {
         let calls = cx.services.plane.calls();
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
         // A call that was taken over goes on at the other node, so its end is not reported here.
-        if reason == ReasonCode::TakenOver || self.failover.is_reported_elsewhere() {
+        let is_arriving = matches!(&self.side, Side::Outbound(outbound) if outbound.is_arriving());
+        if reason == ReasonCode::TakenOver || is_arriving || self.failover.is_reported_elsewhere() {
             calls.hand_over(&id);
             return cx.calls.forget_ended(&id);
         }

@@ -254,6 +254,7 @@ fn callee_that_is_removed_on_its_way_ends_once() {
     cluster.ask(AP, "livekit.RoomService/RemoveParticipant", &callee);
     cluster.signal(US, "CONT");
     assert_eq!(carriers.only_record()["reason"], "removed");
+    assert!(carriers.backup.try_receive_datagram().is_none());
 }
 
 #[test]

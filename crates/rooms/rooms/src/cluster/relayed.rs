@@ -91,6 +91,7 @@ impl Entry {
             restrictions: from_wire::restrictions(request.restrictions.unwrap_or_default()),
             residency: from_wire::residency(&request.residency)?,
             replaces: match request.origin.as_str() {
+                "" if request.continues_callee => Replaces::OwnCall,
                 "" if request.replaces_nobody => Replaces::Nobody,
                 "" => Replaces::Anybody,
                 origin => Replaces::SameOrigin(origin.into()),

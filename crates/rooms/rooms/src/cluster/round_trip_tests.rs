@@ -36,7 +36,7 @@ samples! { s,
     // The notice `moved` has the destination.
     struct Checkpoint { room, saved, participant, restrictions, destination: None }
     struct Redispatch { attributes: Vec::from_iter(s.any::<BTreeMap<_, _>>()), metadata, agents, at }
-    enum Replaces { Anybody, Nobody, SameOrigin(s.any()) }
+    enum Replaces { Anybody, Nobody, OwnCall, SameOrigin(s.any()) }
 }
 
 struct NoSink;

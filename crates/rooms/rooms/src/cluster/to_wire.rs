@@ -96,10 +96,11 @@ pub(crate) fn enter(join: &Join) -> wire::EnterRequest {
         attributes: attribute_map(&join.attributes),
         settings: join.room_config.as_deref().map(settings),
         at_unix_nanos: join.at.unix_nanos,
-        replaces_nobody: join.replaces == Replaces::Nobody,
+        replaces_nobody: matches!(join.replaces, Replaces::Nobody | Replaces::OwnCall),
+        continues_callee: join.replaces == Replaces::OwnCall,
         origin: match &join.replaces {
             Replaces::SameOrigin(origin) => origin.to_string(),
-            Replaces::Anybody | Replaces::Nobody => String::new(),
+            Replaces::Anybody | Replaces::Nobody | Replaces::OwnCall => String::new(),
         },
         former: None,
         residency: join.residency.names(),

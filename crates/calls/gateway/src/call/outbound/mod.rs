@@ -43,6 +43,8 @@ pub(crate) struct Outbound {
     attempt: Option<TrunkAttempt>,
     /// The CSeq number of the last INVITE to an earlier trunk.
     sequence: u32,
+    /// See [`Self::is_arriving`].
+    is_arriving: bool,
     offered: OfferedSessions,
     /// Whether the current trunk has sent 180.
     has_rung: bool,
@@ -111,6 +113,7 @@ impl Outbound {
             attempt: None,
             sequence: 0,
             offered: OfferedSessions::default(),
+            is_arriving: false,
             has_rung: false,
             referrer: None,
             pending_join: None,
@@ -233,6 +236,12 @@ impl Outbound {
             return None;
         };
         self.attempt.as_ref()?.deadline(uac.silence()?)
+    }
+
+    /// Whether another gateway has passed the call on, and this one has not sent its INVITE. Until then the call is still
+    /// that gateway's, which also reports its end.
+    pub(super) fn is_arriving(&self) -> bool {
+        self.is_arriving
     }
 
     /// Ends the call, and reports the reason to a requester that still waits.

@@ -145,6 +145,7 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
     let outbound = Outbound {
         attempt,
         sequence: 0,
+        is_arriving: earlier.invite.is_some(),
         request: order.request,
         requester: order.requester,
         resolver: order.resolver,
@@ -449,6 +450,7 @@ impl Outbound {
         }
         uac.place(Token::Call(slot).pack(), targets, endpoint, now);
         self.stage = Stage::Calling(uac);
+        self.is_arriving = false;
         if let Some(attempt) = &mut self.attempt {
             attempt.begin(now);
         }

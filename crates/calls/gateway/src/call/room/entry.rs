@@ -71,6 +71,7 @@ pub(super) fn room_config(
 /// Which participant the call may remove from the room, if both have the same identity.
 pub(super) fn replaces(call: CallProfile<'_>) -> Replaces {
     match call.side {
+        Side::Outbound(outbound) if outbound.is_arriving() => Replaces::OwnCall,
         Side::Outbound(outbound) if outbound.request().participant.may_replace => Replaces::Anybody,
         Side::Outbound(_) => Replaces::Nobody,
         Side::Inbound(_) if call.info.account.is_some() => Replaces::Anybody,
