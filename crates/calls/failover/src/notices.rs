@@ -31,6 +31,8 @@ struct Queue {
     pending: BTreeMap<CallId, Waiting>,
     /// Set while the last request has failed.
     retries_at: Option<Instant>,
+    /// When the latest notice was first due to be sent. `None` until then.
+    latest_at: Option<Instant>,
 }
 
 struct Waiting {
@@ -50,6 +52,7 @@ impl Notices {
                 after_version,
             };
             queue.waiting.insert(id, waiting);
+            queue.latest_at = None;
         }
     }
 
@@ -66,6 +69,7 @@ impl Notices {
             is_wanted || !queue.pending.is_empty()
         });
         for (&node, queue) in &mut self.0 {
+            queue.latest_at.get_or_insert(now);
             // A silent node gets one request, which a paused one reads when it wakes. Then it gets none until it answers
             // the failure detector.
             let is_due = queue
@@ -114,6 +118,20 @@ impl Notices {
         self.0
             .get(&node)
             .is_some_and(|queue| queue.waiting.contains_key(id) || queue.pending.contains_key(id))
+    }
+
+    /// Whether a notice about a call cannot be delivered to a node, whose latest notice is younger than `max_age`.
+    pub(crate) fn has_missed(
+        &self,
+        node: NodeId,
+        id: &CallId,
+        max_age: Duration,
+        now: Instant,
+    ) -> bool {
+        let is_failing = |queue: &Queue| {
+            queue.retries_at.is_some() && queue.latest_at.is_none_or(|at| now < at + max_age)
+        };
+        self.0.get(&node).is_some_and(is_failing) && self.is_undelivered(node, id)
     }
 
     /// The nodes that have failed to receive notices.

@@ -106,6 +106,12 @@ fn for_each_seed(run: impl Fn(u64) + std::panic::RefUnwindSafe) {
 }
 
 #[test]
+fn new_primary_ends_no_call_that_an_uninformed_party_has_taken() {
+    run_race(Race::RivalOutOfReach, Mix::Sbcs, &[323]);
+    run_race(Race::RivalOutOfReach, Mix::Plain, &[626]);
+}
+
+#[test]
 fn standby_ends_no_call_that_a_silent_one_behind_it_continues() {
     run_race(Race::RivalOutOfReach, Mix::Full, &[176, 209, 223]);
 }

@@ -486,11 +486,21 @@ impl Protocol {
         let overdue = self.standbys.overdue(self.config.silence_timeout, now);
         let may_move = !overdue.is_empty()
             || self.has_lost_address(call, now)
-            || self.may_be_checked(call, now);
+            || self.may_be_checked(call, now)
+            || self.has_uninformed_party(id, call, now);
         if ownership == Ownership::Certain && may_move {
             return Ownership::InDoubt;
         }
         ownership
+    }
+
+    /// Whether the former primary of a call, or another of its standbys, has not heard that this process has taken it over,
+    /// and may do so itself. It can only begin within `max_outage`, and the peer then tells of the move.
+    fn has_uninformed_party(&self, id: &CallId, call: &OwnCall, now: Instant) -> bool {
+        let max_age = self.config.max_outage * 2;
+        call.copy.parties.iter().any(|&node| {
+            self.members.may_run(node) && self.notices.has_missed(node, id, max_age, now)
+        })
     }
 
     /// Marks the present state of all calls, just after a request has changed or ended this one.
