@@ -5,23 +5,29 @@ use std::time::Instant;
 
 use tandem_model::ProjectId;
 
+use crate::share::{Outcome, Share};
 use crate::{Check, Problem};
 
-/// The most problems of one check in one project. Beyond it, the one that has not occurred for longest is forgotten.
+/// The most sources of one check in one project. Beyond it, the one that has not failed for longest is forgotten.
+const MAX_SOURCES: usize = 20;
+/// The same bound for the problems of one source.
 const MAX_PROBLEMS: usize = 20;
-/// Failures are rare if each has this many successes beside it, which makes 5 %.
-const SUCCESSES_PER_RARE_FAILURE: u64 = 19;
-/// Fewer failures than this are no trend, so a single success outweighs them.
-const MIN_TREND: u64 = 3;
 
 /// The problems of one process. The number of projects bounds its size.
-pub(crate) struct Board(BTreeMap<(Check, ProjectId), Vec<Entry>>);
+pub(crate) struct Board(BTreeMap<(Check, ProjectId), Vec<Source>>);
+
+/// Something that has failed lately. It outlasts its problems, so that the failures of a quiet trunk add up.
+struct Source {
+    name: String,
+    failed_at: Instant,
+    /// Since its first failure, so that healthy sources cost nothing.
+    share: Share,
+    entries: Vec<Entry>,
+}
 
 struct Entry {
     problem: Problem,
     occurred_at: Instant,
-    /// Since the first occurrence.
-    successes: u64,
     /// Since the last occurrence.
     has_succeeded: bool,
 }
@@ -32,33 +38,31 @@ impl Board {
     }
 
     /// Adds the occurrences of `problem` to those with the same source and text. Returns whether it is new.
-    pub(crate) fn add(&mut self, problem: Problem, now: Instant) -> bool {
-        let entries = self.0.entry((problem.check, problem.project)).or_default();
-        entries.retain(|entry| entry.is_current(now));
-        let known = entries
-            .iter()
-            .position(|entry| entry.is_same_as(&problem))
-            .map(|index| entries.remove(index));
-        if entries.len() == MAX_PROBLEMS {
-            entries.remove(0);
+    pub(crate) fn add(&mut self, problem: Problem, outcome: Outcome, now: Instant) -> bool {
+        let check = problem.check;
+        let sources = self.0.entry((check, problem.project)).or_default();
+        sources.retain_mut(|source| source.expire(check, now));
+        let mut source = sources
+            .extract_if(.., |source| source.name == problem.source)
+            .next()
+            .unwrap_or_else(|| Source::new(&problem.source, now));
+        if sources.len() == MAX_SOURCES {
+            // The wrong numbers of healthy trunks must not displace a trunk that fails.
+            let hidden = sources.iter().position(|source| !source.is_shown(check));
+            sources.remove(hidden.unwrap_or(0));
         }
-        entries.push(Entry {
-            occurred_at: now.checked_sub(problem.age).unwrap_or(now),
-            successes: known.as_ref().map_or(0, |known| known.successes),
-            has_succeeded: false,
-            problem: Problem {
-                count: problem.count + known.as_ref().map_or(0, |known| known.problem.count),
-                ..problem
-            },
-        });
-        known.is_none()
+        let is_new = source.add(problem, outcome, now);
+        sources.push(source);
+        is_new
     }
 
-    pub(crate) fn note_success(&mut self, check: Check, project: ProjectId, source: &str) {
-        let entries = self.0.get_mut(&(check, project)).into_iter().flatten();
-        for entry in entries.filter(|entry| entry.problem.source == source) {
-            entry.successes += 1;
-            entry.has_succeeded = true;
+    pub(crate) fn note_success(&mut self, check: Check, project: ProjectId, name: &str) {
+        let mut sources = self.0.get_mut(&(check, project)).into_iter().flatten();
+        if let Some(source) = sources.find(|source| source.name == name) {
+            source.share.add(Outcome::Good);
+            for entry in &mut source.entries {
+                entry.has_succeeded = true;
+            }
         }
     }
 
@@ -72,14 +76,15 @@ impl Board {
         is_wanted: fn(Check) -> bool,
         now: Instant,
     ) -> Vec<Problem> {
-        self.0.retain(|_, entries| {
-            entries.retain(|entry| entry.is_current(now));
-            !entries.is_empty()
+        self.0.retain(|(check, _), sources| {
+            sources.retain_mut(|source| source.expire(*check, now));
+            !sources.is_empty()
         });
         self.0
-            .values()
-            .flatten()
-            .filter(|entry| is_wanted(entry.problem.check) && !entry.is_exception())
+            .iter()
+            .filter(|((check, _), _)| is_wanted(*check))
+            .flat_map(|((check, _), sources)| sources.iter().filter(|one| one.is_shown(*check)))
+            .flat_map(|source| &source.entries)
             .map(|entry| Problem {
                 age: now.saturating_duration_since(entry.occurred_at),
                 ..entry.problem.clone()
@@ -88,24 +93,49 @@ impl Board {
     }
 }
 
-impl Entry {
-    fn is_same_as(&self, problem: &Problem) -> bool {
-        self.problem.source == problem.source && self.problem.text == problem.text
+impl Source {
+    fn new(name: &str, now: Instant) -> Self {
+        Self {
+            name: name.to_owned(),
+            failed_at: now,
+            share: Share::default(),
+            entries: Vec::new(),
+        }
     }
 
-    fn is_current(&self, now: Instant) -> bool {
-        let Problem { check, count, .. } = self.problem;
-        let is_rare = check.tolerates_rare_failures()
-            && self.successes >= count.saturating_mul(SUCCESSES_PER_RARE_FAILURE);
-        let age = now.saturating_duration_since(self.occurred_at);
-        !is_rare && age < check.lifetime().duration(self.has_succeeded)
+    fn add(&mut self, problem: Problem, outcome: Outcome, now: Instant) -> bool {
+        self.failed_at = now;
+        self.share.add(outcome);
+        let known = self
+            .entries
+            .extract_if(.., |entry| entry.problem.text == problem.text)
+            .next();
+        if self.entries.len() == MAX_PROBLEMS {
+            self.entries.remove(0);
+        }
+        self.entries.push(Entry {
+            occurred_at: now.checked_sub(problem.age).unwrap_or(now),
+            has_succeeded: false,
+            problem: Problem {
+                count: problem.count + known.as_ref().map_or(0, |known| known.problem.count),
+                ..problem
+            },
+        });
+        known.is_none()
     }
 
-    /// Such an entry is not shown, but stays, so that further failures add up.
-    fn is_exception(&self) -> bool {
-        self.problem.check.tolerates_rare_failures()
-            && self.has_succeeded
-            && self.problem.count < MIN_TREND
+    /// Forgets the problems that are over. Returns whether anything is left to remember.
+    fn expire(&mut self, check: Check, now: Instant) -> bool {
+        let is_current = |since, has_succeeded| {
+            now.saturating_duration_since(since) < check.lifetime().duration(has_succeeded)
+        };
+        self.entries
+            .retain(|entry| is_current(entry.occurred_at, entry.has_succeeded));
+        is_current(self.failed_at, false)
+    }
+
+    fn is_shown(&self, check: Check) -> bool {
+        !self.entries.is_empty() && (!check.is_judged_by_share() || self.share.is_poor())
     }
 }
 
@@ -114,6 +144,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::share::Outcome::{Failed, Suspect};
 
     fn occurrence(check: Check, source: &str) -> Problem {
         Problem {
@@ -127,7 +158,7 @@ mod tests {
     fn shown_for(check: Check, successful_source: &str) -> u64 {
         let mut board = Board::new();
         let now = Instant::now();
-        board.add(occurrence(check, "own"), now);
+        board.add(occurrence(check, "own"), Failed, now);
         board.note_success(check, ProjectId::DEFAULT, successful_source);
         (0..3_600)
             .find(|age| board.problems(now + Duration::from_secs(*age)).is_empty())
@@ -154,7 +185,7 @@ mod tests {
             let now = Instant::now();
             for call in 0..=1_001 {
                 if call % calls_per_failure == 0 {
-                    board.add(occurrence(Check::ApplicationFailing, "rule"), now);
+                    board.add(occurrence(Check::ApplicationFailing, "rule"), Failed, now);
                 } else {
                     board.note_success(Check::ApplicationFailing, ProjectId::DEFAULT, "rule");
                 }
@@ -165,12 +196,60 @@ mod tests {
     }
 
     #[test]
+    fn rare_reasons_of_one_trunk_add_up() {
+        let mut board = Board::new();
+        let now = Instant::now();
+        for reason in (0..5).cycle().take(20) {
+            let problem = Problem {
+                text: reason.to_string(),
+                ..occurrence(Check::CarrierFailing, "trunk")
+            };
+            board.add(problem, Failed, now);
+            for _ in 0..9 {
+                board.note_success(Check::CarrierFailing, ProjectId::DEFAULT, "trunk");
+            }
+        }
+        assert_eq!(board.problems(now).len(), 5);
+    }
+
+    #[test]
+    fn failures_of_a_quiet_trunk_add_up_until_it_works() {
+        let mut board = Board::new();
+        let mut now = Instant::now();
+        for is_shown in [false, false, true] {
+            board.add(occurrence(Check::CarrierFailing, "trunk"), Failed, now);
+            board.note_success(Check::CarrierFailing, ProjectId::DEFAULT, "trunk");
+            assert_eq!(!board.problems(now).is_empty(), is_shown);
+            now += Duration::from_mins(2);
+            assert_eq!(board.problems(now), []);
+        }
+    }
+
+    #[test]
+    fn wrong_numbers_displace_no_failing_trunk() {
+        let mut board = Board::new();
+        let now = Instant::now();
+        board.add(occurrence(Check::CarrierFailing, "broken"), Failed, now);
+        for trunk in 0..100 {
+            let problem = occurrence(Check::CarrierFailing, &trunk.to_string());
+            board.add(problem, Suspect, now);
+        }
+        assert_eq!(
+            board.problems(now),
+            [occurrence(Check::CarrierFailing, "broken")]
+        );
+    }
+
+    #[test]
     fn occurrences_add_up_until_the_problem_is_over() {
         let mut board = Board::new();
         let start = Instant::now();
         for (seconds, is_new, count) in [(0, true, 1), (40, false, 2), (90, true, 1)] {
             let now = start + Duration::from_secs(seconds);
-            assert_eq!(board.add(occurrence(Check::LimitReached, ""), now), is_new);
+            assert_eq!(
+                board.add(occurrence(Check::LimitReached, ""), Failed, now),
+                is_new
+            );
             assert_eq!(board.problems(now)[0].count, count);
         }
     }
@@ -179,13 +258,13 @@ mod tests {
     fn flood_of_one_project_displaces_only_its_own_problems() {
         let mut board = Board::new();
         let now = Instant::now();
-        board.add(occurrence(Check::CallsFailing, "rule"), now);
+        board.add(occurrence(Check::CallsFailing, "rule"), Failed, now);
         for rule in 0..100 {
             let problem = occurrence(Check::CallsFailing, &rule.to_string());
-            board.add(problem.in_project(ProjectId::from_random(1)), now);
+            board.add(problem.in_project(ProjectId::from_random(1)), Failed, now);
         }
         let problems = board.problems(now);
-        assert_eq!(problems.len(), 1 + MAX_PROBLEMS);
+        assert_eq!(problems.len(), 1 + MAX_SOURCES);
         assert_eq!(problems[0].source, "rule");
     }
 }

@@ -126,7 +126,8 @@ checks! {
     CallsRejected = "calls-rejected", "calls", Warning, Brief, "Calls fail because of a setting, such as a missing rule, or because their project may not record or transcribe any more.", "Look up the reason code that the problem names.";
     CallsDegraded = "calls-degraded", "calls", Warning, Brief, "Calls go on, but without something that Tandem should have done for them, such as a recording.", "Look up the reason code that the problem names.";
     CallsUnprotected = "calls-unprotected", "calls", Warning, Outage, "Answered calls have had no standby for five seconds, or none in another region, although such a gateway is running where the calls may be. They would not survive the loss of their gateway or its region.", "Check that all gateways have `failover.enabled = true` and the same vault key, and check their load and the links between them. `tandem call show ID` names the standbys of a call.";
-    PathLost = "path-lost", "calls", Warning, Error, "The audio of all calls with a carrier has stopped at one gateway. If another gateway still hears the carrier, the calls move there.", "Check the gateway's firewall and its route to the carrier, and drain it until they work. If no gateway hears the carrier, ask the carrier.";
+    ProjectLimitReached = "project-limit-reached", "calls", Warning, Failure, "A limit of a project on its calls or minutes has turned calls away.", "Raise the limit with `tandem project update`, or ask the operator to. `tandem usage` shows the counts.";
+    PathLost = "path-lost", "calls", Warning, State, "One gateway gets no responses or no audio from a carrier that another gateway reaches. New calls, live calls and registrations go to the other gateways.", "Check the gateway's firewall and its route to the carrier. The gateway uses the carrier again as soon as it responds.";
     CarrierTurnedAway = "carrier-turned-away", "limits", Critical, Brief, "A limit of the node has turned away a carrier's connection or INVITE before it became a call.", "Add a gateway, or raise the limit that the problem names.";
     LimitReached = "limit-reached", "limits", Warning, Brief, "A pool or limit of the node is used up, so that its largest users are refused or must wait.", "Add a gateway, or raise the limit that the problem names.";
     ServerFailing = "server-failing", "servers", Warning, Outage, "The last request to a server in the node's settings has failed: its database, bucket, speech recogniser, speech server, collector or identity provider, or the name of such a server does not resolve.", "Check that the server runs, that this node reaches it, and its address and credentials in the node's settings.";
@@ -136,10 +137,11 @@ checks! {
     RecordsUnlimited = "records-unlimited", "data", Warning, Outage, "The call records in PostgreSQL take more than 20 GB, and only their age limits them.", "Check that the server's disk holds the records of the whole `limits.call_retention`. Then set `records.max_bytes` on every node to the space that they may take.";
     Settings = "settings", "settings", Warning, State, "A setting of a node, project, account, route or webhook is valid, but unsafe or unable to work.", "Change it as the problem says.";
     Certificate = "certificate", "certificate", Warning, State, "A certificate expires soon, or cannot be renewed.", "Replace or renew it as the problem says.";
+    CertificateExpired = "certificate-expired", "certificate", Critical, State, "A certificate of a node has expired, so carriers, clients or other nodes refuse its new connections.", "Replace or renew it as the problem says.";
     Keys = "keys", "keys", Warning, State, "An API key has a weak secret, or more rights than its user needs. Only admins see these problems.", "Replace the key as the problem says.";
     Trunks = "trunks", "trunks", Warning, State, "A trunk is open to everybody, or cannot work.", "Change the trunk as the problem says.";
     TrunkDown = "trunk-down", "carriers", Warning, State, "A server of an outbound trunk does not answer, its registration fails, or route sets skip the trunk.", "Run `tandem trunk health` to see the carrier's answer.";
-    CarrierFailing = "carrier-failing", "carriers", Warning, Failure, "More than 5 % of a trunk's latest calls have failed with the blame `carrier`.", "Look up the reason code that the problem names.";
+    CarrierFailing = "carrier-failing", "carriers", Warning, Failure, "Too few of an inbound or outbound trunk's latest calls are good, even if a route set has saved them. More than 5 % have failed because of the carrier, a wrong password, a new address of the carrier or the trunk's own limits, or more than 20 % if unknown numbers and calls without audio are counted too.", "Look up the reason code that the problem names.";
     ApplicationFailing = "application-failing", "applications", Warning, Failure, "More than 5 % of a rule's latest calls have failed with the blame `application`.", "Run `tandem call trace ID` to see the request that has failed.";
     WebhookFailing = "webhook-failing", "applications", Warning, Outage, "The receiver of a webhook or status callback has refused its last event, or has not answered.", "Repair the receiver. `tandem webhook list` shows the events that wait, and `tandem webhook resend --failed` repeats the others.";
     Rules = "rules", "rules", Warning, State, "A dispatch rule cannot work, for example because its agent has no worker.", "Change the rule, or start what it needs, as the problem says.";
@@ -159,8 +161,8 @@ impl Check {
         self.lifetime() == Lifetime::Loss
     }
 
-    /// Healthy carriers and applications fail a call now and then.
-    pub(crate) fn tolerates_rare_failures(self) -> bool {
+    /// Healthy carriers and applications fail a call now and then, so the share of their good calls decides.
+    pub(crate) fn is_judged_by_share(self) -> bool {
         matches!(self, Self::CarrierFailing | Self::ApplicationFailing)
     }
 }

@@ -8,6 +8,7 @@ use tandem_model::ProjectId;
 use tandem_tasks::lock;
 
 use crate::board::Board;
+use crate::share::Outcome;
 use crate::{Check, Problem};
 
 /// The most bytes that are kept of a text. It may quote the error of a server.
@@ -62,6 +63,16 @@ impl<'a> Incident<'a> {
     ///
     /// `text` is as in [`Problem::text`]. Occurrences with the same text are counted together.
     pub fn raise(self, text: impl Display) {
+        self.add(text, Outcome::Failed);
+    }
+
+    /// Like [`Self::raise`], for a bad call that healthy trunks have too, such as one to an unknown number. It takes more of
+    /// these, and a larger share, to make a problem.
+    pub fn suspect(self, text: impl Display) {
+        self.add(text, Outcome::Suspect);
+    }
+
+    fn add(self, text: impl Display, outcome: Outcome) {
         let mut text = text.to_string();
         text.truncate(text.floor_char_boundary(MAX_TEXT_LEN));
         let mut problem = Problem {
@@ -72,7 +83,7 @@ impl<'a> Incident<'a> {
         if !self.remedy.is_empty() {
             problem = problem.with_remedy(self.remedy);
         }
-        let is_new = lock(&BOARD).add(problem, Instant::now());
+        let is_new = lock(&BOARD).add(problem, outcome, Instant::now());
         if is_new {
             tracing::debug!(check = self.name(), project = %self.project, "a health check is raised");
         }
@@ -106,5 +117,5 @@ pub fn recent_losses() -> Vec<Problem> {
 
 /// Takes over a problem of this node's former process, for the rest of its lifetime.
 pub fn restore(problem: Problem) {
-    lock(&BOARD).add(problem, Instant::now());
+    lock(&BOARD).add(problem, Outcome::Failed, Instant::now());
 }

@@ -11,6 +11,7 @@ mod board;
 mod check;
 mod incident;
 mod problem;
+mod share;
 
 pub use check::{Check, Severity};
 pub use incident::{Incident, recent_losses, recent_problems, restore};
