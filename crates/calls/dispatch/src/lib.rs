@@ -14,6 +14,7 @@ mod bucket;
 mod built_in;
 mod call_path;
 mod candidate;
+pub mod carrier_paths;
 mod circuit_breaker;
 mod considered;
 mod continuation;

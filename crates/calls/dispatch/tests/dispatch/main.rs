@@ -1,6 +1,7 @@
 //! Tests of the routes that inbound and outbound calls take.
 
 mod call_paths;
+mod carrier_paths;
 mod naive;
 mod numbers;
 mod placement;
