@@ -78,6 +78,9 @@ impl Readiness {
             return (!self.nodes.must_keep_floating_ip()).then(|| "draining".to_owned());
         }
         match (self.missing_start_step(), self.fault()) {
+            (None, None) => self.nodes.yields_floating_ips().then(|| {
+                "not ready: other gateways reach a carrier of the floating address, and this one does not".to_owned()
+            }),
             (None, fault) => fault.filter(|_| self.nodes.has_healthy_substitute()),
             // The fault is the likely reason why the start does not go on.
             (Some(step), fault) => fault.or(Some(step)),

@@ -204,6 +204,7 @@ mod tests {
             region: Some(region(name)),
             countries: Vec::new(),
             source_ips: Vec::new(),
+            lost_trunks: Vec::new(),
             state: GatewayState::Ready(Load::default()),
         };
         Survey {

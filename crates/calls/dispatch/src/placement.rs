@@ -34,6 +34,8 @@ pub struct GatewayView {
     pub countries: Vec<CountryCode>,
     /// The addresses from which the gateway can send SIP now: its advertised ones, and the floating ones that it has.
     pub source_ips: Vec<IpAddr>,
+    /// The outbound trunks whose carriers other gateways reach, and this one does not.
+    pub lost_trunks: Vec<TrunkId>,
     /// Whether the gateway accepts calls.
     pub state: GatewayState,
 }
@@ -135,6 +137,8 @@ pub enum Outcome {
     OutsideRegions,
     /// The gateway does not have the address from which the call must leave.
     LacksSourceIp,
+    /// The gateway has lost its path to the trunk's carrier.
+    PathLost,
     /// No recent heartbeat arrived, or the gateway did not answer.
     Away,
     /// The gateway has not caught up with the log yet.
@@ -156,12 +160,32 @@ pub struct Placed {
 
 /// Chooses the least loaded gateway of the first region where a gateway takes the call. Among equally loaded gateways
 /// the deciding node comes first, then the order given by a hash of the call's id. `round_trip` is the distance of a
-/// gateway from the deciding node.
+/// gateway from the deciding node. A gateway that has lost its path to the carrier is chosen only if no other one is left.
 ///
 /// # Errors
 /// [`Unplaced`] in the outcome if no allowed region has a gateway for the call.
 #[must_use]
 pub fn place(
+    catalog: &ProjectCatalog,
+    request: &PlacementRequest<'_>,
+    gateways: &[GatewayView],
+    here: &DecidingNode,
+    round_trip: impl Fn(u64) -> Duration,
+) -> Placed {
+    let placed = place_among(catalog, request, gateways, here, &round_trip);
+    if placed.outcome.is_ok() || !gateways.iter().any(|one| one.has_lost(request.trunk)) {
+        return placed;
+    }
+    // The path may have been repaired since its last check.
+    let with_all_paths = |gateway: &GatewayView| GatewayView {
+        lost_trunks: Vec::new(),
+        ..gateway.clone()
+    };
+    let gateways = Vec::from_iter(gateways.iter().map(with_all_paths));
+    place_among(catalog, request, &gateways, here, &round_trip)
+}
+
+fn place_among(
     catalog: &ProjectCatalog,
     request: &PlacementRequest<'_>,
     gateways: &[GatewayView],
@@ -186,7 +210,9 @@ pub fn place(
             .iter()
             .partition(|gateway| regions.iter().any(|(within, _)| within.has(gateway)));
         // The call's own residency does not count, or it would lead calls out of a healthy region.
-        let is_healthy = |one: &&GatewayView| judge(one, request.country) == Outcome::NotNeeded;
+        let is_healthy = |one: &&GatewayView| {
+            judge(one, request.country) == Outcome::NotNeeded && !one.has_lost(request.trunk)
+        };
         if !named.iter().any(is_healthy) {
             others.sort_by_cached_key(|one| {
                 (one.region != here.region, round_trip(one.node), one.node)
@@ -333,6 +359,12 @@ impl GatewayView {
     pub fn can_send_from(&self, source_ip: Option<IpAddr>) -> bool {
         source_ip.is_none_or(|ip| self.source_ips.contains(&ip))
     }
+
+    /// Whether the gateway has lost its path to the carrier of a stored trunk.
+    #[must_use]
+    pub fn has_lost(&self, trunk: Option<&TrunkId>) -> bool {
+        trunk.is_some_and(|trunk| self.lost_trunks.contains(trunk))
+    }
 }
 
 impl PlacementRequest<'_> {
@@ -344,7 +376,11 @@ impl PlacementRequest<'_> {
         if !gateway.can_send_from(self.source_ip) {
             return Outcome::LacksSourceIp;
         }
-        judge(gateway, self.country)
+        let outcome = judge(gateway, self.country);
+        if outcome == Outcome::NotNeeded && gateway.has_lost(self.trunk) {
+            return Outcome::PathLost;
+        }
+        outcome
     }
 }
 
@@ -496,7 +532,7 @@ fn unplaced(request: &PlacementRequest<'_>, steps: &[Step]) -> Unplaced {
         // The last heartbeat of a failed gateway still lists its addresses.
         Some(Outcome::Away) if request.source_ip.is_some() => ReasonCode::SourceIpUnavailable,
         Some(Outcome::LacksSourceIp) => ReasonCode::SourceIpUnavailable,
-        Some(Outcome::Away | Outcome::Starting) => ReasonCode::GatewaysAway,
+        Some(Outcome::Away | Outcome::Starting | Outcome::PathLost) => ReasonCode::GatewaysAway,
         Some(Outcome::OutsideRegions) => ReasonCode::OutsideRegions,
         Some(Outcome::Chosen | Outcome::NotNeeded | Outcome::OtherCountries) | None => {
             ReasonCode::NoGateway
@@ -546,6 +582,7 @@ impl fmt::Display for Outcome {
             Self::OtherCountries => "for other countries only",
             Self::OutsideRegions => "outside the call's regions",
             Self::LacksSourceIp => "without the source address",
+            Self::PathLost => "without a path to the carrier",
             Self::Away => "not responding",
             Self::Starting => "starting",
             Self::Draining => "draining",

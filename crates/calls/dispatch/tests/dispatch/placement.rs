@@ -12,7 +12,7 @@ use tandem_dispatch::placement::{
 };
 use tandem_model::{
     CountryCode, CountryRoute, CountryRouteSpec, Destination, ReasonCode, Region, Residency,
-    RoutePolicy, Stamps,
+    RoutePolicy, Stamps, TrunkId,
 };
 
 use RoutePolicy::{FallBack, NeverLeave};
@@ -56,6 +56,7 @@ fn gateway(node: u64, place: &str, state: GatewayState) -> GatewayView {
         region: Some(region(place)),
         countries: Vec::new(),
         source_ips: Vec::new(),
+        lost_trunks: Vec::new(),
         state,
     }
 }
@@ -92,6 +93,33 @@ fn place(
 fn chosen(placed: &Placed) -> (u64, PlacementReason) {
     let placement = placed.outcome.as_ref().expect("a gateway");
     (placement.node, placement.reason)
+}
+
+#[test]
+fn gateway_without_a_path_is_the_last_choice() {
+    let table = table(&[("DE", &["eu"], NeverLeave), ("FR", &["eu"], FallBack)]);
+    let trunk = TrunkId::try_new("ST_1").expect("an id");
+    let mut gateways = [
+        gateway(1, "eu", ready(0)),
+        gateway(2, "eu", ready(50)),
+        gateway(3, "us", ready(0)),
+    ];
+    let place = |gateways: &[GatewayView], country, trunk| {
+        let request = PlacementRequest {
+            trunk,
+            ..to(country)
+        };
+        place(&table, &request, gateways, &here())
+    };
+    gateways[0].lost_trunks.push(trunk.clone());
+    let placed = place(&gateways, "DE", Some(&trunk));
+    let outcomes = [(1, Outcome::PathLost), (2, Outcome::Chosen)];
+    assert_eq!(placed.steps[0].gateways, outcomes);
+    assert_eq!(chosen(&place(&gateways, "DE", None)).0, 1);
+
+    gateways[1].lost_trunks.push(trunk.clone());
+    assert_eq!(chosen(&place(&gateways, "DE", Some(&trunk))).0, 1);
+    assert_eq!(chosen(&place(&gateways, "FR", Some(&trunk))).0, 3);
 }
 
 #[test]

@@ -559,6 +559,7 @@ fn own_country_route_only_narrows_that_of_a_lent_trunk() {
                 region: Some(region(name)),
                 countries: Vec::new(),
                 source_ips: Vec::new(),
+                lost_trunks: Vec::new(),
                 state: GatewayState::Starting,
             };
             may_serve(&catalog, Some(&lent.id), country(requested), &gateway)

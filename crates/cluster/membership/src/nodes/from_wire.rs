@@ -8,13 +8,14 @@ use tandem_catalog::Cut;
 use tandem_consensus::NodeId;
 use tandem_consensus::SchemaLevel;
 use tandem_dispatch::placement::Load;
-use tandem_model::{CountryCode, Region, Revision};
+use tandem_model::{CountryCode, Region, Revision, TrunkId};
 use tandem_sip_proto::Transport;
 use tandem_wire::internal as wire;
 
 use super::report::{Answer, Cursor, Report, Request};
 use super::{
-    CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Heartbeat, Incarnation, NodeInfo, SipAddress,
+    CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Heartbeat, Incarnation, LostPaths, NodeInfo,
+    SipAddress,
 };
 
 /// The time for which the sender may ask this node to delay its answer is limited to [`HEARTBEAT_EXPIRY`].
@@ -93,6 +94,14 @@ fn heartbeat(heartbeat: &wire::HeartbeatReply) -> Option<Heartbeat> {
             .and_then(CertificateReport::from_wire),
         is_draining: heartbeat.is_draining,
         is_healthy: heartbeat.is_healthy,
+        lost_paths: LostPaths {
+            trunks: heartbeat
+                .lost_trunk_ids
+                .iter()
+                .filter_map(|id| TrunkId::try_new(id).ok())
+                .collect(),
+            affects_floating_ips: heartbeat.has_lost_floating_path,
+        },
         unreachable_leader: heartbeat.unreachable_leader,
         revision: Revision(heartbeat.revision),
         staleness: heartbeat.staleness_ms.map(Duration::from_millis),

@@ -10,7 +10,7 @@ use std::time::Duration;
 use tandem_catalog::Cut;
 use tandem_consensus::{NodeId, SchemaLevel};
 use tandem_dispatch::placement::{GatewayState, GatewayView, Load};
-use tandem_model::{CountryCode, Region, Revision};
+use tandem_model::{CountryCode, Region, Revision, TrunkId};
 use tandem_sip_proto::Transport;
 
 use super::{CertificateReport, Incarnation};
@@ -62,11 +62,13 @@ impl NodeInfo {
         node: NodeId,
         state: GatewayState,
         held_ips: &[IpAddr],
+        lost_paths: &LostPaths,
     ) -> Option<GatewayView> {
         self.is_gateway.then(|| GatewayView {
             node,
             state,
             source_ips: self.source_ips(held_ips),
+            lost_trunks: lost_paths.trunks.clone(),
             region: self.region.clone(),
             countries: self.countries.clone(),
         })
@@ -102,6 +104,15 @@ pub struct SipAddress {
     pub floating_ip: Option<IpAddr>,
 }
 
+/// The effects of the carriers that other gateways reach, and this one does not.
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
+pub struct LostPaths {
+    /// The outbound trunks whose calls and registrations other gateways should take.
+    pub trunks: Vec<TrunkId>,
+    /// Whether the gateway's floating addresses should move, because such a carrier uses them.
+    pub affects_floating_ips: bool,
+}
+
 /// A heartbeat: the state that a node reports of itself.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Heartbeat {
@@ -117,6 +128,8 @@ pub struct Heartbeat {
     pub is_draining: bool,
     /// Whether the node stores changes promptly, and has the vault key.
     pub is_healthy: bool,
+    /// Empty while the node reaches its carriers as well as the others do.
+    pub lost_paths: LostPaths,
     /// The leader, if it does not answer the node.
     pub unreachable_leader: Option<NodeId>,
     /// The last revision that the node has applied.
@@ -208,6 +221,7 @@ pub(super) mod tests {
             is_ready: true,
             is_draining: false,
             is_healthy: true,
+            lost_paths: LostPaths::default(),
             unreachable_leader: None,
             revision: Revision(1),
             staleness: None,

@@ -27,7 +27,7 @@ use std::time::{Duration, Instant};
 use tandem_consensus::{LogHealth, Member, NodeId, SchemaLevel};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::placement::{DecidingNode, GatewayState, GatewayView, Load};
-use tandem_model::Region;
+use tandem_model::{Region, TrunkId};
 use tandem_peers::{Links, Peers};
 use tandem_tasks::{Spawner, lock, take_fail_point};
 use tokio::sync::watch;
@@ -38,7 +38,7 @@ pub use certificate::CertificateReport;
 pub use close_watch::CloseWatch;
 use close_watch::CloseWatches;
 pub use heartbeat::{
-    DiskUsage, HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Heartbeat, NodeInfo, SipAddress,
+    DiskUsage, HEARTBEAT_EXPIRY, HEARTBEAT_INTERVAL, Heartbeat, LostPaths, NodeInfo, SipAddress,
 };
 pub use leader_link::UnreachableLeader;
 pub use liveness::{Incarnation, Liveness, NodeState};
@@ -70,6 +70,7 @@ pub struct Nodes {
     process: Process,
     facts: Mutex<NodeInfo>,
     held_ips: watch::Sender<Vec<IpAddr>>,
+    lost_paths: Mutex<LostPaths>,
     cpu_permille: AtomicU32,
     capacity: Capacity,
     disk: Mutex<Option<DiskUsage>>,
@@ -121,6 +122,7 @@ impl Nodes {
             process,
             facts: Mutex::default(),
             held_ips: watch::Sender::default(),
+            lost_paths: Mutex::default(),
             cpu_permille: AtomicU32::new(0),
             capacity: Capacity::default(),
             disk: Mutex::default(),
@@ -175,6 +177,17 @@ impl Nodes {
             holders.sort_unstable();
         }
         holders
+    }
+
+    /// Sets what this node reports of the carriers that it does not reach.
+    pub fn set_lost_paths(&self, lost_paths: LostPaths) {
+        *lock(&self.lost_paths) = lost_paths;
+    }
+
+    /// Whether this node leaves the calls of a trunk to gateways that reach its carrier.
+    #[must_use]
+    pub fn has_lost_trunk(&self, trunk: &TrunkId) -> bool {
+        lock(&self.lost_paths).trunks.contains(trunk)
     }
 
     /// Marks this node as ready for calls.
@@ -294,6 +307,7 @@ impl Nodes {
     pub fn heartbeat(&self) -> Heartbeat {
         let facts = lock(&self.facts).clone();
         let held_ips = self.held_ips();
+        let lost_paths = lock(&self.lost_paths).clone();
         Heartbeat {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             facts,
@@ -302,6 +316,7 @@ impl Nodes {
             is_ready: self.has_started(),
             is_draining: self.is_draining(),
             is_healthy: self.is_healthy(),
+            lost_paths,
             unreachable_leader: self.missed_leader(),
             revision: self.plane.revision(),
             staleness: self.plane.staleness(),
@@ -401,7 +416,8 @@ impl Nodes {
     fn own_gateway(&self) -> Option<GatewayView> {
         let state = self.own_state();
         let held_ips = self.held_ips();
-        lock(&self.facts).gateway_view(self.plane.node_id(), state, &held_ips)
+        let lost_paths = lock(&self.lost_paths).clone();
+        lock(&self.facts).gateway_view(self.plane.node_id(), state, &held_ips, &lost_paths)
     }
 
     fn other_gateway(&self, node: NodeId, member: &Member) -> Option<GatewayView> {
@@ -413,13 +429,14 @@ impl Nodes {
                 region: Region::try_new(&member.region).ok(),
                 countries: Vec::new(),
                 source_ips: Vec::new(),
+                lost_trunks: Vec::new(),
                 state: GatewayState::Away,
             });
         };
         let state = heartbeat.state(detector.unheard_for(node, Instant::now()));
         heartbeat
             .facts
-            .gateway_view(node, state, &heartbeat.held_ips)
+            .gateway_view(node, state, &heartbeat.held_ips, &heartbeat.lost_paths)
     }
 }
 

@@ -8,8 +8,8 @@ use tandem_round_trip::{RoundTrips, assert_same_fields, fill, samples};
 
 use super::report::{Answer, Cursor, Report, Request};
 use super::{
-    CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Heartbeat, Incarnation, NodeInfo, SipAddress,
-    from_wire, to_wire,
+    CertificateReport, DiskUsage, HEARTBEAT_EXPIRY, Heartbeat, Incarnation, LostPaths, NodeInfo,
+    SipAddress, from_wire, to_wire,
 };
 
 samples! { s,
@@ -26,10 +26,11 @@ samples! { s,
             schema_level: SchemaLevel::new(s.any()).max(SchemaLevel::OLDEST_PEER),
             uptime: Duration::from_secs(s.any()),
             held_ips, is_ready, is_draining, is_healthy, unreachable_leader, revision, staleness, version,
-            incarnation, journal_cut, disk, certificate,
+            incarnation, journal_cut, disk, certificate, lost_paths,
         })
     };
     struct NodeInfo { region, countries, is_gateway, most_calls, floating_ips, sip_addresses, sip_host, rtp_ip, rtp_ports }
+    struct LostPaths { trunks, affects_floating_ips }
     struct SipAddress { transport, address, floating_ip }
     struct DiskUsage { free_bytes, total_bytes: s.within(1..u64::MAX) }
     struct CertificateReport {

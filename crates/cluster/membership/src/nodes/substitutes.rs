@@ -1,7 +1,8 @@
 //! Finds out whether other nodes could take this node's traffic if it failed its readiness check.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use tandem_consensus::NodeId;
 use tandem_dispatch::placement::Load;
 use tandem_tasks::lock;
 
@@ -25,18 +26,42 @@ impl Nodes {
         self.plane.calls().live() > 0 && !covers_floating_ips(&lock(&self.facts), others.iter())
     }
 
-    /// The heartbeats of the other members that run, have started, and do not drain.
+    /// Whether this node must fail its check, so that its floating addresses move to a node that reaches their carriers.
+    #[must_use]
+    pub fn yields_floating_ips(&self) -> bool {
+        let is_affected = lock(&self.lost_paths).affects_floating_ips;
+        is_affected && self.has_healthy_substitute()
+    }
+
+    /// The other nodes to which a floating address of this one may move now.
+    #[must_use]
+    pub fn floating_ip_candidates(&self) -> Vec<NodeId> {
+        let own = lock(&self.facts).public_floating_ips();
+        self.ready_members_by_id()
+            .into_iter()
+            .filter(|(_, other)| !other.lost_paths.affects_floating_ips)
+            .filter(|(_, other)| !other.facts.public_floating_ips().is_disjoint(&own))
+            .map(|(node, _)| node)
+            .collect()
+    }
+
     fn ready_members(&self) -> Vec<Heartbeat> {
+        self.ready_members_by_id().into_values().collect()
+    }
+
+    /// The heartbeats of the other members that run, have started, and do not drain.
+    fn ready_members_by_id(&self) -> BTreeMap<NodeId, Heartbeat> {
         self.watch_liveness()
             .borrow()
             .iter()
             .filter(|(_, liveness)| liveness.state != NodeState::Dead)
-            .filter_map(|(node, _)| self.members.last_heartbeat(*node))
-            .filter(|(_, age)| *age < HEARTBEAT_EXPIRY)
-            .map(|(heartbeat, _)| heartbeat)
-            .filter(|heartbeat| heartbeat.is_ready && !heartbeat.is_draining)
+            .filter_map(|(node, _)| {
+                let (heartbeat, age) = self.members.last_heartbeat(*node)?;
+                (age < HEARTBEAT_EXPIRY).then_some((*node, heartbeat))
+            })
+            .filter(|(_, heartbeat)| heartbeat.is_ready && !heartbeat.is_draining)
             // A restarted node that the leader does not reach fails its own check.
-            .filter(|heartbeat| heartbeat.staleness.is_some())
+            .filter(|(_, heartbeat)| heartbeat.staleness.is_some())
             .collect()
     }
 }
@@ -44,7 +69,8 @@ impl Nodes {
 fn can_leave_to_healthy(own: &NodeInfo, calls: u32, others: &[Heartbeat]) -> bool {
     let mut healthy = others
         .iter()
-        .filter(|other| other.is_healthy && !other.load.is_full());
+        .filter(|other| other.is_healthy && !other.lost_paths.affects_floating_ips)
+        .filter(|other| !other.load.is_full());
     if !own.public_floating_ips().is_empty() {
         // The calls go with their address, and would end at a node that is too full for them.
         let has_room = |load: Load| load.calls.saturating_add(calls) <= load.most_calls;
@@ -106,6 +132,14 @@ mod tests {
         assert!(!can_leave_to_healthy(&own, 1, &[sick.clone(), full]));
         assert!(can_leave_to_healthy(&own, 1, &[sick, gateway("eu", &[1])]));
         assert!(!can_leave_to_healthy(&own, 2, &[gateway("eu", &[1])]));
+    }
+
+    #[test]
+    fn gateways_with_lost_paths_leave_no_address_to_each_other() {
+        let own = gateway("eu", &[1]).facts;
+        let mut cut_off = gateway("eu", &[1]);
+        cut_off.lost_paths.affects_floating_ips = true;
+        assert!(!can_leave_to_healthy(&own, 1, &[cut_off]));
     }
 
     #[test]

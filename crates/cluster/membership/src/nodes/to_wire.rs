@@ -67,6 +67,13 @@ fn report(report: &Report) -> wire::HeartbeatReply {
         certificate: heartbeat.certificate.map(CertificateReport::to_wire),
         is_draining: heartbeat.is_draining,
         is_healthy: heartbeat.is_healthy,
+        lost_trunk_ids: heartbeat
+            .lost_paths
+            .trunks
+            .iter()
+            .map(ToString::to_string)
+            .collect(),
+        has_lost_floating_path: heartbeat.lost_paths.affects_floating_ips,
         // Without it, release 0.4.0 sends this node every change of usage.
         collects_usage: true,
         unreachable_leader: heartbeat.unreachable_leader,

@@ -173,6 +173,7 @@ fn has_other_state(old: &Heartbeat, new: &Heartbeat) -> bool {
         || old.is_healthy != new.is_healthy
         || old.facts != new.facts
         || old.held_ips != new.held_ips
+        || old.lost_paths != new.lost_paths
 }
 
 /// Whether placement might decide differently with the new load.
