@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use tandem_call_log::trunks::{RegistrationStage, TargetHealth, TrunkStates};
+use tandem_call_log::trunks::{RegistrationStage, TargetHealth};
 use tandem_membership::nodes::DiskUsage;
 use tandem_membership::nodes::Nodes;
 use tandem_node::certificates::Reloader;
+use tandem_outbound::Carriers;
 use tandem_registrar_io::phones::PhoneRegistry;
 use tandem_rooms::Rooms;
 use tandem_rtp_io::{DropReason, Media};
@@ -33,7 +34,7 @@ pub(crate) struct NodeParts {
     pub(crate) media: Media,
     pub(crate) nodes: Arc<Nodes>,
     pub(crate) phones: Arc<PhoneRegistry>,
-    pub(crate) trunk_states: TrunkStates,
+    pub(crate) carriers: Arc<Carriers>,
     pub(crate) call_retention: Duration,
     pub(crate) data_dir: PathBuf,
     pub(crate) capture: Capture,
@@ -56,7 +57,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         rooms,
         media,
         nodes,
-        trunk_states,
+        carriers,
         call_retention,
         data_dir,
         capture,
@@ -93,7 +94,7 @@ async fn each_second(parts: NodeParts, sip: impl Fn() -> Snapshot + Send + Sync)
         update_rtp_metrics(&media);
         let kept = capture.counters();
         instruments::capture(kept.messages, kept.hep_dropped, kept.octets);
-        update_trunk_metrics(&trunk_states);
+        update_trunk_metrics(&carriers);
         turn.iter().for_each(update_turn_metrics);
         update_sip_metrics(&sip());
     }
@@ -140,12 +141,12 @@ fn update_sip_metrics(sip: &Snapshot) {
     instruments::sip_messages("connection-limited", sip.limited_connections);
 }
 
-fn update_trunk_metrics(states: &TrunkStates) {
+fn update_trunk_metrics(carriers: &Carriers) {
     for health in TargetHealth::ALL {
-        instruments::trunk_targets(health.as_str(), states.targets(health));
+        instruments::trunk_targets(health.as_str(), carriers.targets(health));
     }
     for stage in RegistrationStage::ALL {
-        instruments::trunk_registrations(stage.as_str(), states.registrations(stage));
+        instruments::trunk_registrations(stage.as_str(), carriers.registrations(stage));
     }
 }
 

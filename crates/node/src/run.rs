@@ -340,7 +340,7 @@ impl Node {
             media: media.handle().clone(),
             nodes: Arc::clone(state.nodes()),
             phones: Arc::clone(&state.phones),
-            trunk_states: state.outbound.trunk_states().clone(),
+            carriers: Arc::clone(state.outbound.carriers()),
             capture: capture.handle().clone(),
             reloader: tls.map(|tls| Reloader::new(tls.clone(), config)),
             turn: rooms.webrtc().and_then(|webrtc| webrtc.turn().cloned()),

@@ -1,6 +1,5 @@
 //! The health of outbound trunks, as each gateway sees it.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
@@ -11,18 +10,18 @@ use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::projects::read_scope;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Handles, Outcome};
-use tandem_call_log::trunks::{RegistrationState, TargetState, TrunkState, TrunkStates};
+use tandem_call_log::trunks::{RegistrationState, TargetState};
 use tandem_control_plane::ControlPlane;
+use tandem_dispatch::carrier_paths::{LostPath, Symptom};
 use tandem_model::TrunkId;
-use tandem_outbound::{TrunkChooser, TrunkFailure};
+use tandem_outbound::{Carriers, TrunkReport};
 use tandem_wire::admin as wire;
 
 /// The method `ListTrunkHealth`.
 #[derive(Clone)]
 pub(crate) struct TrunkHealthService {
     plane: ControlPlane,
-    trunk_states: TrunkStates,
-    chooser: Arc<TrunkChooser>,
+    carriers: Arc<Carriers>,
     forwarder: Forwarder,
 }
 
@@ -30,8 +29,7 @@ impl TrunkHealthService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
-            trunk_states: handles.outbound.trunk_states().clone(),
-            chooser: Arc::clone(handles.outbound.trunk_chooser()),
+            carriers: Arc::clone(handles.outbound.carriers()),
             forwarder: handles.forwarder.clone(),
         }
     }
@@ -54,15 +52,11 @@ impl TrunkHealthService {
             projects.contains(cluster.projects().of_object(id.as_str()))
                 && (ids.is_empty() || ids.iter().any(|one| one == id.as_str()))
         };
-        let failing = self.chooser.health().failing();
-        let mut own = BTreeMap::from_iter(self.trunk_states.list());
-        for id in failing.keys() {
-            own.entry(id.clone()).or_default();
-        }
+        let own = self.carriers.reports();
         let mut items: Vec<_> = own
             .iter()
             .filter(|(id, _)| is_wanted(id))
-            .map(|(id, state)| self.trunk_health(id, state, failing.get(id)))
+            .map(|(id, report)| self.trunk_health(id, report))
             .collect();
         let asked = Request::protobuf(context, &request);
         let replies = self
@@ -80,12 +74,13 @@ impl TrunkHealthService {
         .into())
     }
 
-    fn trunk_health(
-        &self,
-        id: &TrunkId,
-        state: &TrunkState,
-        failure: Option<&TrunkFailure>,
-    ) -> wire::TrunkHealth {
+    fn trunk_health(&self, id: &TrunkId, report: &TrunkReport) -> wire::TrunkHealth {
+        let TrunkReport {
+            state,
+            failure,
+            lost_path,
+        } = report;
+        let fault = || state.fault.as_deref().unwrap_or_default().to_owned();
         let cluster = self.plane.cluster_catalog();
         let catalog = cluster.containing(id.as_str());
         let name = catalog
@@ -96,7 +91,7 @@ impl TrunkHealthService {
             name: name.unwrap_or_default(),
             project: catalog.project_id().to_string(),
             node_id: self.plane.node_id(),
-            fault: state.fault.as_deref().unwrap_or_default().to_owned(),
+            fault: lost_path.as_ref().map_or_else(fault, describe_loss),
             targets: state.targets.iter().map(target).collect(),
             registration: state.registration.as_ref().map(registration),
             failure: failure.map(|failure| wire::TrunkFailure {
@@ -105,6 +100,17 @@ impl TrunkHealthService {
             }),
         }
     }
+}
+
+pub(crate) fn describe_loss(path: &LostPath) -> String {
+    let missing = match path.symptom {
+        Symptom::NoResponse => "response",
+        Symptom::NoAudio => "audio",
+    };
+    format!(
+        "this gateway gets no {missing} from the carrier at {}, but node {} does, so its calls are moved",
+        path.peer, path.witness
+    )
 }
 
 fn target(target: &TargetState) -> wire::TargetHealth {

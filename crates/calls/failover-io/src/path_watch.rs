@@ -1,34 +1,26 @@
-//! Passes the stalls of audio from the SIP threads to the task that moves calls, and its findings back to them.
+//! Passes the stalls of audio from the SIP threads to the task that moves calls.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, MutexGuard};
+use std::sync::Mutex;
 use std::time::Instant;
 
-use tandem_failover::{CallPath, LostPaths, Outage, PathMonitor};
-use tandem_health::{Check, Incident};
+use tandem_failover::{CallPath, Outage, PathMonitor};
 use tandem_model::CallId;
 use tandem_tasks::lock;
 use tokio::sync::Notify;
 use tokio::time::sleep_until;
-
-pub(crate) const PATH_LOST: Incident<'_> = Incident::new(Check::PathLost, "");
 
 /// The [`PathMonitor`] of this node's gateway.
 #[derive(Default)]
 pub(crate) struct PathWatch {
     monitor: Mutex<PathMonitor>,
     stalled: Notify,
-    lost: Mutex<LostPaths>,
 }
 
 impl PathWatch {
     pub(crate) fn handle_stall(&self, call: CallId) {
         lock(&self.monitor).handle_stall(call, Instant::now());
         self.stalled.notify_one();
-    }
-
-    pub(crate) fn lost(&self) -> MutexGuard<'_, LostPaths> {
-        lock(&self.lost)
     }
 
     /// Waits until calls have stalled together. Safe to cancel.

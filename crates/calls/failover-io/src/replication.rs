@@ -4,7 +4,6 @@
 //! *orphan* is a call that this process is taking over from its *primary*, the process that has carried it.
 
 use std::collections::BTreeSet;
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -14,11 +13,11 @@ use tandem_control_plane::ControlPlane;
 use tandem_failover::{Health, Process, Rejection, Report, Request, Survey};
 use tandem_membership::nodes::Nodes;
 use tandem_model::CallId;
-use tandem_outbound::{LocalGateway, Outbound, OutboundRequest};
+use tandem_outbound::{Carriers, LocalGateway, Outbound};
 use tandem_tasks::take_fail_point;
 
 use crate::members::members;
-use crate::path_watch::{PATH_LOST, PathWatch};
+use crate::path_watch::PathWatch;
 use crate::{CallCopies, client};
 
 /// How long a restarted node waits for the other gateways. Enough for a new TLS connection to another continent.
@@ -30,6 +29,7 @@ const MAX_PROBES: usize = 16;
 pub struct Replication {
     nodes: Arc<Nodes>,
     gateway: Arc<LocalGateway>,
+    carriers: Arc<Carriers>,
     copies: CallCopies,
     paths: PathWatch,
 }
@@ -37,12 +37,13 @@ pub struct Replication {
 impl Replication {
     /// Copies nothing until [`Failover::open`](crate::Failover::open).
     #[must_use]
-    pub fn new(nodes: Arc<Nodes>, gateway: Arc<LocalGateway>) -> Self {
+    pub fn new(nodes: Arc<Nodes>, outbound: &Outbound) -> Self {
         Self {
             copies: CallCopies::new(process_of(&nodes)),
             paths: PathWatch::default(),
             nodes,
-            gateway,
+            gateway: Arc::clone(outbound.gateway()),
+            carriers: Arc::clone(outbound.carriers()),
         }
     }
 
@@ -64,30 +65,8 @@ impl Replication {
         }
     }
 
-    /// Notes that the audio of a call has begun to arrive. `peer` is the address of its signalling.
-    pub fn handle_audio(&self, peer: IpAddr) {
-        self.paths.lost().handle_audio(peer.to_canonical());
-    }
-
-    /// Whether this gateway has lost its path to `peer`, and leaves a new call to other gateways. Ask once for each call and
-    /// peer, because a single call is let through from time to time.
-    #[must_use]
-    pub fn declines_call(
-        &self,
-        request: &OutboundRequest,
-        peer: IpAddr,
-        outbound: &Outbound,
-    ) -> bool {
-        let declines = self.paths.lost().declines_call(
-            peer.to_canonical(),
-            request.is_emergency,
-            |node| outbound.can_place_at(node, request),
-            Instant::now(),
-        );
-        if declines {
-            PATH_LOST.raise("this gateway leaves the calls to a carrier to other gateways, until it hears that carrier again");
-        }
-        declines
+    pub(crate) fn carriers(&self) -> &Carriers {
+        &self.carriers
     }
 
     pub(crate) fn paths(&self) -> &PathWatch {

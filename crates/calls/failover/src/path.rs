@@ -1,7 +1,8 @@
-//! Notices that a gateway has lost its network path to a peer, while other nodes still reach the gateway.
+//! Notices that a gateway has lost the path of a peer's audio, although their signalling may work.
 //!
 //! No standby acts then, so the gateway must give its calls away. Its only evidence is that steady audio *stalls* in several
-//! calls at once. An outage of the peer looks the same, so one call is moved as a *trial*. The others follow only if the
+//! calls at once. An outage of the peer's media looks the same, so one call is moved as a *trial*.
+//! The others follow only if the
 //! audio of that call arrives at its new gateway, and theirs still does not arrive here.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};

@@ -39,6 +39,7 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
     Ok(OutboundRequest {
         call: CallId::try_new(request.call_id).map_err(|_| "call_id")?,
         rule,
+        earlier: request.earlier.map(earlier_attempts).map(Box::new),
         owner: CallOwner::from_wire(request.owner.unwrap_or_default()).ok_or("owner")?,
         dial: Dial {
             trunk_id,
@@ -137,7 +138,6 @@ fn route(route: wire::TrunkRoute) -> Option<Box<TrunkRoute>> {
         .ok()?,
         overrides: decode_trunk(route.overrides).ok()?,
         trunk_number: route.trunk_number.as_deref().map(PhoneNumber::new),
-        earlier: route.earlier.map(earlier_attempts),
     }))
 }
 
@@ -156,6 +156,7 @@ fn earlier_attempts(earlier: wire::EarlierAttempts) -> EarlierAttempts {
             elapsed: Duration::from_millis(invite.elapsed_ms),
             sip_call_id: invite.sip_call_id.into(),
             sequence: invite.sequence,
+            is_repeated: invite.is_repeated,
         }),
     }
 }

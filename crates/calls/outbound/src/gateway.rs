@@ -308,7 +308,7 @@ impl LocalGateway {
                 "this node has no gateway",
             ));
         };
-        let is_passed_on = request.earlier_attempts().is_some();
+        let is_passed_on = request.earlier.is_some();
         if is_passed_on {
             // The call may be coming back, and its first request would wait for itself.
             self.wait_for_departure(&request.call).await;

@@ -11,11 +11,13 @@
 //! retried.
 //!
 //! Read [`Outbound`] first. [`lines`] knows the gateway that has registered each trunk, and [`pacing`] holds calls back to
-//! the rate of their trunk.
+//! the rate of their trunk. [`Carriers`] knows which trunks work, and which carriers this gateway no longer reaches.
 
 mod branches;
+mod carriers;
 mod codec;
 mod departure;
+mod detour;
 mod forwarding;
 mod from_wire;
 mod gateway;
@@ -42,9 +44,9 @@ mod to_wire;
 pub mod toll;
 mod transfer;
 mod trunk_choice;
-mod trunk_health;
 mod trunk_route;
 
+pub use carriers::{Carriers, Prober, TrunkFailure, TrunkReport, WitnessService};
 pub use forwarding::forwarded;
 pub use gateway::{Begun, GatewayBusy, LocalGateway, Originate};
 pub use metrics::{CallPlaced, PlacementMetrics};
@@ -68,7 +70,6 @@ pub use sensitive_input::{
 pub use service::CallsService;
 pub use transfer::{TransferError, TransferRequest, Transferred};
 pub use trunk_choice::{ChosenTrunk, Refusals, TrunkChooser};
-pub use trunk_health::{TrunkFailure, TrunkHealth};
 pub use trunk_route::{EarlierAttempts, EarlierInvite, NamedTrunk, TrunkRoute, TrunkRouter};
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Passes a call of a route set on to the gateway from which its next trunk must be called.
+//! Passes a call on to the gateway from which its next trunk must be called, or which repeats its unanswered INVITE.
 //!
 //! The first gateway becomes the requester of the next one. So its own requester, of whichever release, goes on with one
 //! stream and one node, and learns nothing of the change.
@@ -20,6 +20,8 @@ use crate::{
 pub struct PassedCall {
     /// Its participant and `Call-ID` there.
     pub placed: PlacedCall,
+    /// See [`EarlierInvite::is_repeated`](crate::EarlierInvite::is_repeated).
+    pub is_repeated: bool,
     id: CallId,
     node: NodeId,
     nodes: Arc<Nodes>,
@@ -60,10 +62,8 @@ impl TrunkChooser {
         earlier: EarlierAttempts,
         refusals: &mut Refusals,
     ) -> Result<Option<PassedCall>, NotTaken> {
-        tracing::debug!(call = %request.call, node, "a call is passed on to the gateway of its next trunk");
-        if let Some(route) = &mut request.dial.route {
-            route.earlier = Some(earlier);
-        }
+        tracing::debug!(call = %request.call, node, "a call is passed on to another gateway");
+        request.earlier = Some(Box::new(earlier));
         // A repeated request may ask this gateway for the answer, even if the first one has not.
         request.ends_with_asker &= request.wait_until_answered;
         request.wait_until_answered = true;
@@ -77,6 +77,7 @@ impl TrunkChooser {
         self.passed.note(&request.call, node);
         Ok(Some(PassedCall {
             placed: ringing.call,
+            is_repeated: request.repeats_invite(),
             id: request.call,
             node,
             nodes: Arc::clone(&self.nodes),

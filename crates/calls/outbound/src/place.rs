@@ -13,11 +13,10 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use futures::future::join_all;
-use tandem_call_log::trunks::TrunkStates;
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, Placed, Unplaced};
 use tandem_membership::nodes::Nodes;
-use tandem_model::{CallId, ReasonCode, TrunkId};
+use tandem_model::{CallId, ReasonCode};
 use tandem_tasks::Spawner;
 use tandem_telemetry::spans;
 use tandem_usage::{Denied, Usage};
@@ -26,14 +25,14 @@ use tandem_wire::internal::calls_client::CallsClient;
 use tracing::Instrument as _;
 
 use crate::hand_over::{hand_over, settle_at};
-use crate::lines::{LineGateway, Lines};
+use crate::lines::Lines;
 use crate::outcome::RingingCall;
 use crate::pacing::Pacer;
 use crate::plan::{self, Attempt, Stage};
 use crate::trunk_choice::may_try_another_gateway;
 use crate::{
-    CallFailed, CallPlaced, ChosenTrunk, LocalGateway, NotTaken, OutboundRequest, PlaceError,
-    PlacedCall, PlacementMetrics, Refusals, Settlement, TrunkChooser, TrunkHealth, TrunkRouter,
+    CallFailed, CallPlaced, Carriers, ChosenTrunk, LocalGateway, NotTaken, OutboundRequest,
+    PlaceError, PlacedCall, PlacementMetrics, Refusals, Settlement, TrunkChooser, TrunkRouter,
 };
 
 /// A call is given up when this many gateways have not taken it, and at least ten seconds have passed.
@@ -50,7 +49,6 @@ pub struct Outbound {
     nodes: Arc<Nodes>,
     gateway: Arc<LocalGateway>,
     chooser: Arc<TrunkChooser>,
-    trunk_states: TrunkStates,
     metrics: Arc<dyn PlacementMetrics>,
     router: TrunkRouter,
 }
@@ -89,20 +87,18 @@ impl Outbound {
         usage.enforce_minutes(cut_off, tasks);
         let lines = Lines::start(Arc::clone(&nodes), dir.join("lines"), tasks).await;
         let pacer = Pacer::start(Arc::clone(&nodes), tasks);
-        let trunk_states = TrunkStates::default();
         let chooser = Arc::new(TrunkChooser {
             nodes: Arc::clone(&nodes),
             usage: Arc::clone(usage),
             lines,
             pacer,
             passed,
-            health: TrunkHealth::new(trunk_states.clone()),
+            carriers: Carriers::start(Arc::clone(&nodes), tasks),
         });
         Arc::new(Self {
             nodes,
             gateway,
             chooser,
-            trunk_states,
             metrics,
             router: TrunkRouter::default(),
         })
@@ -132,10 +128,10 @@ impl Outbound {
         &self.chooser
     }
 
-    /// The state of the outbound trunks that this node monitors.
+    /// The state of the carriers at this gateway.
     #[must_use]
-    pub fn trunk_states(&self) -> &TrunkStates {
-        &self.trunk_states
+    pub fn carriers(&self) -> &Arc<Carriers> {
+        &self.chooser.carriers
     }
 
     /// Resolves the trunks and route sets that calls name.
@@ -165,19 +161,6 @@ impl Outbound {
             .planner_at_gateway(request, &Refusals::default());
         let placed = planner.place(request).outcome;
         placed.is_ok_and(|gateway| gateway.node == self.nodes.plane().node_id())
-    }
-
-    /// Whether the gateway `node` could place a call now. False for a call to a phone or over a line, because such a call
-    /// needs the gateway that has the registration.
-    #[must_use]
-    pub fn can_place_at(&self, node: NodeId, request: &OutboundRequest) -> bool {
-        let is_line = |trunk: &TrunkId| self.chooser.lines.gateway_of(trunk) != LineGateway::Any;
-        if request.dial.phones.is_some() || request.dial.trunk_id.as_ref().is_some_and(is_line) {
-            return false;
-        }
-        let mut planner = self.chooser.planner(request, &Refusals::default());
-        planner.gateways.retain(|gateway| gateway.node == node);
-        planner.place(request).outcome.is_ok()
     }
 
     /// Places a call from a gateway that the country routes allow. Resolves when the call is placed; when it is

@@ -88,7 +88,7 @@ pub enum Drawback {
     FellBack,
     /// It is a line that the call's gateway has not registered.
     Unregistered,
-    /// It is down, or its last calls have failed.
+    /// It is down, its last calls have failed, or only a gateway that does not reach it is left.
     Failing,
     /// It is paused, which only an emergency call passes.
     Paused,
@@ -259,10 +259,14 @@ impl Planner<'_> {
                 line == LineGateway::Any || line.holder() == gateway.map(|gateway| gateway.node)
             }
         };
+        let lacks_path = gateway.is_some_and(|chosen| {
+            let mut gateways = self.gateways.iter();
+            gateways.any(|one| one.node == chosen.node && one.has_lost(wanted.trunk))
+        });
         let drawback = if trunk.is_some_and(|trunk| request.is_emergency && trunk.spec.is_paused())
         {
             Some(Drawback::Paused)
-        } else if trunk.is_some_and(|trunk| self.state.is_failing(trunk)) {
+        } else if trunk.is_some_and(|trunk| lacks_path || self.state.is_failing(trunk)) {
             Some(Drawback::Failing)
         } else if !is_registered {
             Some(Drawback::Unregistered)

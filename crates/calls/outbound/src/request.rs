@@ -55,6 +55,8 @@ pub struct OutboundRequest {
     pub correlation_id: Option<Box<str>>,
     /// The parties of the call that has led to this one. Its INVITE and its room may name them.
     pub other_parties: PartyNumbers,
+    /// Set while a gateway passes the call on to another one.
+    pub earlier: Option<Box<EarlierAttempts>>,
 }
 
 /// The context that a *second leg* takes over from the call on whose behalf it is placed. The default is for a call that
@@ -254,7 +256,7 @@ pub struct PlacedCall {
 pub struct CallFailed {
     /// The final status of the INVITE; `None` if there was none.
     pub sip_status: Option<u16>,
-    /// The reason phrase of that status.
+    /// The reason phrase of that status. Without a status, the code of [`Self::tls_cause`], or empty.
     pub sip_phrase: Box<str>,
     /// The reason code.
     pub reason: ReasonCode,
@@ -297,6 +299,23 @@ impl CallFailed {
             sip_phrase: "Temporarily Unavailable".into(),
             ..Self::without_status(reason)
         }
+    }
+
+    /// The failure of a call whose TLS handshake has failed because of `cause`.
+    #[must_use]
+    pub fn from_handshake(reason: ReasonCode, cause: ReasonCode) -> Self {
+        Self {
+            sip_phrase: cause.code().into(),
+            ..Self::without_status(reason)
+        }
+    }
+
+    /// The notice that says why the TLS handshake has failed.
+    #[must_use]
+    pub fn tls_cause(&self) -> Option<ReasonCode> {
+        self.sip_status
+            .is_none()
+            .then(|| ReasonCode::of_code(&self.sip_phrase))?
     }
 
     /// The failure of a call whose INVITE has no final response.
@@ -347,6 +366,7 @@ impl OutboundRequest {
             inheritance: Inheritance::default(),
             correlation_id: None,
             other_parties: PartyNumbers::default(),
+            earlier: None,
         }
     }
 
@@ -367,16 +387,17 @@ impl OutboundRequest {
         Parties::of(call, &dial.trunk)
     }
 
-    /// `None` unless another gateway has passed the call on.
-    #[must_use]
-    pub fn earlier_attempts(&self) -> Option<&EarlierAttempts> {
-        self.dial.route.as_ref()?.earlier.as_ref()
-    }
-
     /// `None` unless another gateway has sent an INVITE for the call.
     #[must_use]
     pub fn earlier_invite(&self) -> Option<&EarlierInvite> {
-        self.earlier_attempts()?.invite.as_ref()
+        self.earlier.as_ref()?.invite.as_ref()
+    }
+
+    /// See [`EarlierInvite::is_repeated`].
+    #[must_use]
+    pub fn repeats_invite(&self) -> bool {
+        self.earlier_invite()
+            .is_some_and(|invite| invite.is_repeated)
     }
 
     /// Sends the call to the phones of an account. The account fills in the settings that the request leaves open.

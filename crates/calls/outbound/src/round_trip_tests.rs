@@ -13,15 +13,15 @@ use crate::{
 samples! { s,
     struct OutboundRequest {
         call, rule, dial, participant, residency, limits, wait_until_answered, ends_with_asker, revision, role,
-        is_emergency, inheritance, correlation_id, other_parties,
+        is_emergency, inheritance, correlation_id, other_parties, earlier,
         owner: fill!(s, CallOwner { key, account, limits, narrowed, inherited, trunks }),
         // Only the node that chooses the gateway reads these.
         region: None, may_be_repeat: false,
     }
     struct Dial { trunk_id, trunk, route, same_carrier, number, own, from_number, display_name, origin, dtmf, phones }
-    struct TrunkRoute { set, untried, attempt_timeout, failover, overrides, trunk_number, earlier }
+    struct TrunkRoute { set, untried, attempt_timeout, failover, overrides, trunk_number }
     struct EarlierAttempts { attempts, invite }
-    struct EarlierInvite { started, elapsed, sip_call_id, sequence }
+    struct EarlierInvite { started, elapsed, sip_call_id, sequence, is_repeated }
     struct OwnAddresses { request_uri, to, to_user, from }
     struct Phones { account, bindings }
     struct OutboundParticipant {

@@ -28,6 +28,7 @@ pub(crate) fn request(request: &OutboundRequest) -> wire::PlaceRequest {
         trunk_id: id_or_empty(dial.trunk_id.as_ref()),
         trunk: encode_trunk(&dial.trunk),
         route: dial.route.as_deref().map(route),
+        earlier: request.earlier.as_deref().map(earlier_attempts),
         same_carrier_trunk_ids: dial.same_carrier.iter().map(ToString::to_string).collect(),
         pbx_trunk_id: id_or_empty(request.inheritance.pbx.as_ref()),
         number: dial.number.as_str().to_owned(),
@@ -109,7 +110,6 @@ fn route(route: &TrunkRoute) -> wire::TrunkRoute {
         failover_after_early_media: route.failover.follows_early_media(),
         overrides: encode_trunk(&route.overrides),
         trunk_number: number.map(|number| number.as_str().to_owned()),
-        earlier: route.earlier.as_ref().map(earlier_attempts),
     }
 }
 
@@ -127,6 +127,7 @@ fn earlier_attempts(earlier: &EarlierAttempts) -> wire::EarlierAttempts {
             elapsed_ms: millis(invite.elapsed),
             sip_call_id: invite.sip_call_id.to_string(),
             sequence: invite.sequence,
+            is_repeated: invite.is_repeated,
         }),
     }
 }

@@ -18,7 +18,7 @@ use crate::lines::{LineGateway, Lines};
 use crate::pacing::{Pacer, Permit, Rate};
 use crate::passed_calls::PassedCalls;
 use crate::plan::{Attempt, Drawback, LiveState, Obstacle, Planner, Stage};
-use crate::{NotTaken, OutboundRequest, TrunkHealth};
+use crate::{Carriers, NotTaken, OutboundRequest};
 
 /// A trunk is below its rate if a call gets its turn within this time.
 const SHORT_WAIT: Duration = Duration::from_secs(1);
@@ -53,6 +53,11 @@ impl Refusals {
         self.0.len()
     }
 
+    /// Notes that a gateway is of no use to the call.
+    pub(crate) fn note_away(&mut self, node: NodeId) {
+        self.0.insert(node, GatewayState::Away);
+    }
+
     pub(crate) fn state_of(&self, node: NodeId) -> Option<GatewayState> {
         self.0.get(&node).copied()
     }
@@ -65,12 +70,12 @@ pub struct TrunkChooser {
     pub(crate) lines: Arc<Lines>,
     pub(crate) pacer: Arc<Pacer>,
     pub(crate) passed: Arc<PassedCalls>,
-    pub(crate) health: TrunkHealth,
+    pub(crate) carriers: Arc<Carriers>,
 }
 
 impl LiveState for TrunkChooser {
     fn is_failing(&self, trunk: &OutboundTrunk) -> bool {
-        !self.health.allows_call(trunk, Instant::now())
+        !self.carriers.allows_call(trunk, Instant::now())
     }
 
     fn line(&self, trunk: &TrunkId) -> LineGateway {
@@ -87,10 +92,10 @@ impl LiveState for TrunkChooser {
 }
 
 impl TrunkChooser {
-    /// The state of the trunks at this node.
+    /// The state of the carriers at this gateway.
     #[must_use]
-    pub fn health(&self) -> &TrunkHealth {
-        &self.health
+    pub fn carriers(&self) -> &Carriers {
+        &self.carriers
     }
 
     /// Whether a call that has begun has another trunk which is not known to fail.
@@ -139,7 +144,7 @@ impl TrunkChooser {
             route.untried.retain(|other| other != id);
             route.untried.insert(0, id.clone());
             if stage != Stage::Placement && chosen.elsewhere.is_none() {
-                self.health.begin_attempt(id, Instant::now());
+                self.carriers.begin_attempt(id, Instant::now());
             }
         }
         Ok(chosen)
@@ -207,6 +212,7 @@ impl TrunkChooser {
                 region: planner.here.region.clone(),
                 countries: Vec::new(),
                 source_ips: Vec::new(),
+                lost_trunks: Vec::new(),
                 state,
             }),
         }

@@ -35,8 +35,6 @@ pub struct TrunkRoute {
     pub overrides: OutboundTrunkSpec,
     /// The calling number, if it was taken from the trunk. Another trunk then shows a number of its own.
     pub trunk_number: Option<PhoneNumber>,
-    /// Set while a gateway passes the call on to another one.
-    pub earlier: Option<EarlierAttempts>,
 }
 
 /// The attempts that a call has made before another gateway passed it on.
@@ -59,6 +57,8 @@ pub struct EarlierInvite {
     pub sip_call_id: Box<str>,
     /// The last `CSeq` number.
     pub sequence: u32,
+    /// Whether the next gateway sends the same INVITE to the same trunk, because the earlier one has lost its path there.
+    pub is_repeated: bool,
 }
 
 /// The trunk with which a call begins.
@@ -197,7 +197,6 @@ impl NamedTrunk {
             failover: set.spec.failover.clone(),
             overrides: OutboundTrunkSpec::default(),
             trunk_number: from_number.clone(),
-            earlier: None,
         };
         Some(Self {
             trunk,

@@ -150,7 +150,7 @@ impl Signalling {
     /// Ends or leaves the remaining calls, and stops copying them. [`Self::drain`] must have run.
     pub(super) async fn finish_calls(&mut self, state: &State, last: LastCalls) {
         self.hand_over = None;
-        let has_no_registrations = || state.outbound.trunk_states().list().is_empty();
+        let has_no_registrations = || !state.outbound.carriers().has_monitored();
         // A draining gateway removes the registrations of its trunks. That needs time even in a stop at once.
         wait_until(SHUTDOWN_TIMEOUT, has_no_registrations).await;
         let left = match last {

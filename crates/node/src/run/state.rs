@@ -59,7 +59,7 @@ impl State {
         let usage = Usage::start(nodes(), &dir, &tasks).await;
         let phones = PhoneRegistry::start(nodes(), &dir, &tasks).await;
         let outbound = Outbound::start(nodes(), &usage, &dir, Arc::new(NodeMetrics), &tasks).await;
-        let replication = Arc::new(Replication::new(nodes(), Arc::clone(outbound.gateway())));
+        let replication = Arc::new(Replication::new(nodes(), &outbound));
         Ok(Self {
             sip_relay: Arc::new(SipRelay::new(nodes(), &tasks)),
             ringer: Arc::new(Ringer::new(
@@ -96,6 +96,7 @@ impl State {
             .add_service(self.sip_relay.server())
             .add_service(self.outbound.gateway().server())
             .add_service(self.outbound.lines().server())
+            .add_service(self.outbound.carriers().server())
             .add_service(self.outbound.pacer().queues().server())
             .add_service(self.replication.server())
             .add_service(self.hand_over.server());

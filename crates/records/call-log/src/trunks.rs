@@ -2,14 +2,11 @@
 //!
 //! A *target* is one server address to which a trunk's host name resolves.
 
-use std::collections::BTreeMap;
-use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use strum::IntoStaticStr;
-use tandem_model::{Timestamp, TrunkId};
-use tandem_tasks::lock;
+use tandem_model::Timestamp;
 
 /// The state of a trunk that this node monitors.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -20,6 +17,8 @@ pub struct TrunkState {
     pub targets: Vec<TargetState>,
     /// The trunk's registration; `None` if this node does not register it.
     pub registration: Option<RegistrationState>,
+    /// The addresses of its targets and its registrars.
+    pub peers: Vec<IpAddr>,
 }
 
 /// The state of a target.
@@ -97,93 +96,5 @@ impl RegistrationStage {
     #[must_use]
     pub fn as_str(self) -> &'static str {
         self.into()
-    }
-}
-
-/// The state of all trunks that this node monitors. Only the gateway writes it. Clones share the state.
-#[derive(Clone, Default)]
-pub struct TrunkStates {
-    inner: Arc<Mutex<States>>,
-}
-
-/// The counts follow each change, because the metrics read them every second.
-#[derive(Default)]
-struct States {
-    by_trunk: BTreeMap<TrunkId, TrunkState>,
-    targets: BTreeMap<TargetHealth, usize>,
-    registrations: BTreeMap<RegistrationStage, usize>,
-}
-
-impl States {
-    fn insert(&mut self, trunk: TrunkId, state: TrunkState) {
-        self.change_counts(&state, |count| *count += 1);
-        self.by_trunk.insert(trunk, state);
-    }
-
-    fn remove(&mut self, trunk: &TrunkId) {
-        if let Some(state) = self.by_trunk.remove(trunk) {
-            self.change_counts(&state, |count| *count -= 1);
-        }
-    }
-
-    fn change_counts(&mut self, state: &TrunkState, change: fn(&mut usize)) {
-        for target in &state.targets {
-            change(self.targets.entry(target.health).or_default());
-        }
-        if let Some(registration) = &state.registration {
-            change(self.registrations.entry(registration.stage).or_default());
-        }
-    }
-}
-
-impl TrunkStates {
-    /// Sets the state of a trunk; `None` removes a trunk that is no longer monitored.
-    pub fn set(&self, trunk: &TrunkId, state: Option<TrunkState>) {
-        let mut states = self.lock();
-        states.remove(trunk);
-        if let Some(state) = state {
-            states.insert(trunk.clone(), state);
-        }
-    }
-
-    /// All trunks by ascending id.
-    #[must_use]
-    pub fn list(&self) -> Vec<(TrunkId, TrunkState)> {
-        let states = self.lock();
-        states
-            .by_trunk
-            .iter()
-            .map(|(id, state)| (id.clone(), state.clone()))
-            .collect()
-    }
-
-    /// `Up` if any target of a trunk is up, and `Down` if all are down.
-    #[must_use]
-    pub fn health(&self, trunk: &TrunkId) -> TargetHealth {
-        let states = self.lock();
-        let targets = states
-            .by_trunk
-            .get(trunk)
-            .map_or(&[][..], |state| &state.targets);
-        let is_any = |health: &TargetHealth| targets.iter().any(|target| target.health == *health);
-        let best_first = [TargetHealth::Up, TargetHealth::Unknown, TargetHealth::Down];
-        let best = best_first.into_iter().find(is_any);
-        best.unwrap_or(TargetHealth::Unknown)
-    }
-
-    /// The number of targets with this health.
-    #[must_use]
-    pub fn targets(&self, health: TargetHealth) -> usize {
-        self.lock().targets.get(&health).copied().unwrap_or(0)
-    }
-
-    /// The number of registrations in this stage.
-    #[must_use]
-    pub fn registrations(&self, stage: RegistrationStage) -> usize {
-        self.lock().registrations.get(&stage).copied().unwrap_or(0)
-    }
-
-    fn lock(&self) -> MutexGuard<'_, States> {
-        lock(&self.inner)
     }
 }

@@ -1,4 +1,4 @@
-//! Judges the outbound trunks that this node monitors or calls over.
+//! Judges the carriers that this node monitors or calls over, and its paths to them.
 
 use tandem_call_log::trunks::{RegistrationStage, TargetHealth, TrunkState};
 use tandem_catalog::ClusterCatalog;
@@ -6,23 +6,36 @@ use tandem_health::{Check, Problem};
 use tandem_model::TrunkId;
 use tandem_outbound::Outbound;
 
+use crate::trunk_health::describe_loss;
+
 pub(super) fn failing(outbound: &Outbound, cluster: &ClusterCatalog) -> Vec<Problem> {
-    let problem = |trunk: &TrunkId, text: String| Problem {
+    let problem = |check, trunk: &TrunkId, text: String| Problem {
         source: trunk.to_string(),
-        ..Problem::new(Check::TrunkDown, text)
-            .in_project(cluster.projects().of_object(trunk.as_str()))
+        ..Problem::new(check, text).in_project(cluster.projects().of_object(trunk.as_str()))
     };
     let mut problems = Vec::new();
-    for (trunk, state) in outbound.trunk_states().list() {
-        problems.extend(faults(&state).map(|text| problem(&trunk, text)));
+    for (trunk, report) in outbound.carriers().reports() {
+        // The carrier is not down, whatever this gateway's own OPTIONS and calls show.
+        if let Some(path) = &report.lost_path {
+            problems.push(problem(Check::PathLost, &trunk, describe_loss(path)));
+            continue;
+        }
+        let skipped = report.failure.map(|failure| {
+            format!(
+                "route sets skip it, as its calls fail with {}",
+                failure.reason
+            )
+        });
+        let texts = faults(&report.state).chain(skipped);
+        problems.extend(texts.map(|text| problem(Check::TrunkDown, &trunk, text)));
     }
-    for (trunk, failure) in outbound.trunk_chooser().health().failing() {
-        let text = format!(
-            "route sets skip it, as its calls fail with {}",
-            failure.reason
-        );
-        problems.push(problem(&trunk, text));
-    }
+    let lost = outbound.carriers().lost_paths();
+    let without_trunk = lost.iter().filter(|path| path.trunks.is_empty());
+    problems.extend(
+        without_trunk.map(|path| {
+            Problem::new(Check::PathLost, describe_loss(path)).in_project(path.project)
+        }),
+    );
     problems
 }
 

@@ -206,6 +206,7 @@ impl CallService {
         let dialtone = wanted.choose(&called, trunk.home_country());
         Ok(OutboundRequest {
             correlation_id: None,
+            earlier: None,
             other_parties: PartyNumbers::default(),
             call: call_id(context),
             rule: None,

@@ -215,7 +215,7 @@ impl Servers {
         )
         .await
         .expect("opens");
-        let replication = Arc::new(Replication::new(nodes(), Arc::clone(outbound.gateway())));
+        let replication = Arc::new(Replication::new(nodes(), &outbound));
         let listeners = Listeners::bind(&config).await.expect("binds");
         let notifier = NotifierOwner::start(&config, &plane, &rooms, &usage, &replication)
             .await

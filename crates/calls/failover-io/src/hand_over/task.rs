@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
-use futures::future::{join_all, join3};
+use futures::future::{join_all, join4};
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{GatewayState, GatewayView};
 use tandem_model::{CallId, ReasonCode};
@@ -80,8 +80,9 @@ impl HandOverOwner {
         hand_over.requests.get_or_init(|| sender);
         let all = async move {
             let requested = task.serve_requests(requests, goals.clone());
-            let paths = task.watch_paths(goals.clone());
-            let (hopeless, (), ()) = join3(task.run(goals), requested, paths).await;
+            let stalls = task.watch_stalls(goals.clone());
+            let losses = task.watch_losses(goals.clone());
+            let (hopeless, ..) = join4(task.run(goals), requested, stalls, losses).await;
             hopeless
         };
         Self {

@@ -304,7 +304,13 @@ impl Lines {
         let key = groups.key(&line.id);
         let catalog = catalog.containing(line.id.as_str());
         let among = |gateways: &[GatewayView]| {
-            registrar_of(catalog, line.spec.destination_country, key, gateways)
+            let choose = |all: &[_]| registrar_of(catalog, line.spec.destination_country, key, all);
+            let has_lost = |gateway: &GatewayView| gateway.has_lost(Some(&line.id));
+            if !gateways.iter().any(has_lost) {
+                return choose(gateways);
+            }
+            let with_path = gateways.iter().filter(|gateway| !has_lost(gateway));
+            choose(&Vec::from_iter(with_path.cloned())).or_else(|| choose(gateways))
         };
         let with_ip = |ip| {
             let mut gateways = gateways.to_vec();

@@ -22,12 +22,13 @@ pub(super) struct Coordinators {
 }
 
 impl Coordinators {
-    /// The gateways that are ready, without their load, which must not count as a change.
+    /// The gateways that are ready, without their load and their lost paths, which must not count as a change.
     pub(super) fn candidates(nodes: &Nodes) -> Vec<GatewayView> {
         let mut gateways = nodes.running_gateways();
         gateways.retain(|gateway| matches!(gateway.state, GatewayState::Ready(_)));
         for gateway in &mut gateways {
             gateway.state = GatewayState::Ready(Load::default());
+            gateway.lost_trunks.clear();
         }
         gateways
     }

@@ -69,6 +69,7 @@ async fn other_gateway_can_place_only_calls_that_may_leave_from_it() {
     let can_place_at = |node, country| {
         nodes[0]
             .outbound
+            .trunk_chooser()
             .can_place_at(node, &call("SCL_1", country))
     };
     assert!(can_place_at(2, "US"));

@@ -329,6 +329,7 @@ pub(crate) async fn route(nodes: &[Node], country: &str, regions: &[&str], polic
 pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
     OutboundRequest {
         call: CallId::try_new(id).expect("an id"),
+        earlier: None,
         rule: DispatchRuleId::try_new("SDR_1").ok(),
         owner: CallOwner::default(),
         dial: Dial {

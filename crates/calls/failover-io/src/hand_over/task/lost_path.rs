@@ -1,11 +1,15 @@
-//! Moves the calls whose peers this gateway no longer hears, if another gateway does.
+//! Moves the calls whose peers this gateway no longer reaches, if another gateway does.
 //!
-//! [`PathMonitor`](tandem_failover::PathMonitor) decides when to try that, and with which calls.
+//! [`Carriers`](tandem_outbound::Carriers) finds a path on which no SIP passes. If only the audio is lost,
+//! [`PathMonitor`](tandem_failover::PathMonitor) decides when to try a call at another gateway, and which one.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
 use tandem_consensus::NodeId;
+use tandem_dispatch::carrier_paths::{LostPath, Symptom, Verdict};
 use tandem_failover::{CallPath, Outage, Reception};
 use tandem_model::CallId;
 use tokio::sync::watch;
@@ -14,13 +18,14 @@ use tokio::time::{sleep, timeout};
 use super::{Goal, Offering};
 use crate::hand_over::audio::await_audio;
 use crate::hand_over::plan::Plan;
-use crate::hand_over::{AudioOutcome, Mobility, MoveAttempt, OfferOutcome};
-use crate::path_watch::PATH_LOST;
+use crate::hand_over::{AudioOutcome, LocalCall, Mobility, MoveAttempt, OfferOutcome};
 
 /// How long the new gateway of a trial may take for its verdict, which is normally due after a second.
 const VERDICT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often the affected calls are offered. Some may be busy at first, or find the first gateway full.
-const MAX_ROUNDS: usize = 4;
+const MAX_ROUNDS: usize = 8;
+/// The rounds for which calls wait for their floating address to leave, which spares their peers a re-INVITE.
+const FLOATING_ROUNDS: usize = 2;
 /// The pause between two rounds, after which the `Plan` offers a busy call again.
 const ROUND_PAUSE: Duration = Duration::from_secs(1);
 
@@ -36,7 +41,43 @@ enum Finding {
 
 impl Offering {
     /// Returns when the node stops and the moves under way have their outcomes.
-    pub(super) async fn watch_paths(&self, mut goals: watch::Receiver<Goal>) {
+    pub(super) async fn watch_losses(&self, goals: watch::Receiver<Goal>) {
+        let carriers = self.replication.carriers();
+        let mut paths = carriers.watch_paths();
+        let mut known = BTreeSet::new();
+        let mut leaving = FuturesUnordered::new();
+        let mut stop = goals.clone();
+        loop {
+            let mut lost = carriers.lost_paths();
+            lost.retain(|path| path.symptom == Symptom::NoResponse);
+            let former = std::mem::replace(&mut known, lost.iter().map(|path| path.peer).collect());
+            lost.retain(|path| !former.contains(&path.peer));
+            leaving.extend(lost.into_iter().map(|path| self.leave_path(path, &goals)));
+            tokio::select! {
+                _ = paths.changed() => {}
+                Some(()) = leaving.next() => {}
+                _ = stop.wait_for(|goal| matches!(goal, Goal::Stop { .. })) => break,
+            }
+        }
+        while leaving.next().await.is_some() {}
+    }
+
+    /// Also moves the calls whose audio still arrives: their peer may not hear them, and their BYE would be lost.
+    async fn leave_path(&self, path: LostPath, goals: &watch::Receiver<Goal>) {
+        let carriers = self.replication.carriers();
+        let calls = self.calls.list().await.unwrap_or_default();
+        let needs_address = |call: &LocalCall| {
+            call.is_floating && call.peer != path.peer && call.reception == Reception::Flowing
+        };
+        if !calls.iter().any(needs_address) {
+            carriers.allow_address_move(path.peer);
+        }
+        let is_affected = |call: &LocalCall| call.peer == path.peer && carriers.is_lost(path.peer);
+        self.move_affected(is_affected, path.witness, goals).await;
+    }
+
+    /// Returns when the node stops and the moves under way have their outcomes.
+    pub(super) async fn watch_stalls(&self, mut goals: watch::Receiver<Goal>) {
         loop {
             let suspects = tokio::select! {
                 suspects = self.replication.paths().suspects() => suspects,
@@ -59,7 +100,7 @@ impl Offering {
         examined: &[CallPath],
         goals: &watch::Receiver<Goal>,
     ) {
-        let finding = self.run_trials(outage.trials()).await;
+        let finding = self.run_trials(outage.trials(), examined).await;
         let affected = outage.affected(&self.call_paths().await);
         let calls = affected.len();
         match finding {
@@ -69,34 +110,37 @@ impl Offering {
                     calls,
                     "another gateway hears a peer that this one does not: moving its calls"
                 );
-                PATH_LOST.raise(format_args!(
-                    "the audio of a carrier has stopped at this gateway, but reaches node {node}, so its calls are moved"
-                ));
                 if let Some(call) = examined.iter().find(|call| call.id == trial) {
-                    self.replication.paths().lost().handle_loss(
-                        call.peer,
-                        call.id.project(),
-                        node,
-                        Instant::now(),
-                    );
+                    let carriers = self.replication.carriers();
+                    carriers.note_audio_loss(call.peer, call.id.project(), node);
                 }
-                self.move_affected(&affected, node, goals).await;
+                // Floating calls stay, because their audio also stops whenever their address moves.
+                let is_affected = |call: &LocalCall| {
+                    affected.contains(&call.id)
+                        && call.reception != Reception::Flowing
+                        && !call.is_floating
+                };
+                self.move_affected(is_affected, node, goals).await;
             }
             Finding::Unreachable if calls > 0 => {
                 tracing::warn!(
                     calls,
                     "a peer has fallen silent, and does not answer another gateway either"
                 );
-                PATH_LOST.raise(
-                    "the audio of a carrier has stopped at this gateway, and the carrier does not answer another gateway either",
-                );
             }
             Finding::HeardAt(..) | Finding::Unreachable | Finding::Inconclusive => {}
         }
     }
 
-    async fn run_trials(&self, trials: &[Vec<CallId>]) -> Finding {
+    async fn run_trials(&self, trials: &[Vec<CallId>], examined: &[CallPath]) -> Finding {
         for candidates in trials {
+            if let Some(call) = examined.iter().find(|call| candidates.contains(&call.id)) {
+                match self.replication.carriers().verdict(call.peer).await {
+                    Verdict::Open => {}
+                    // All its calls move anyway, or none would gain by that.
+                    Verdict::Lost | Verdict::CarrierDown => continue,
+                }
+            }
             if let Some(finding) = self.run_trial(candidates).await {
                 return finding;
             }
@@ -137,22 +181,24 @@ impl Offering {
 
     async fn move_affected(
         &self,
-        affected: &BTreeSet<CallId>,
+        is_affected: impl Fn(&LocalCall) -> bool,
         proven: NodeId,
         goals: &watch::Receiver<Goal>,
     ) {
         let mut plan = Plan::default();
         for round in 0..MAX_ROUNDS {
             let mut calls = self.calls.list().await.unwrap_or_default();
-            // The peer of a floating call may be unable to reach any other address.
-            calls.retain(|call| {
-                affected.contains(&call.id)
-                    && call.reception != Reception::Flowing
-                    && !call.is_floating
-            });
+            calls.retain(&is_affected);
             if calls.is_empty() || *goals.borrow() != Goal::Keep {
                 return;
             }
+            let nodes = self.replication.nodes();
+            let awaits_address = round < FLOATING_ROUNDS && nodes.yields_floating_ips();
+            // The plan would otherwise let them wait for as long as a cloud takes to move an address.
+            if !awaits_address && !nodes.held_ips().is_empty() {
+                calls.iter_mut().for_each(|call| call.is_floating = false);
+            }
+            calls.retain(|call| !call.is_floating);
             let mut gateways = self.other_gateways();
             // The other gateways may have lost the path too, and each offer to one of them would cost seconds.
             gateways.retain(|gateway| round > 0 || gateway.node == proven);
