@@ -46,6 +46,7 @@ use crate::siprec::RecordingSessions;
 use crate::siprec::session::ALLOW;
 use crate::token::Token;
 use crate::trunks::monitor::TrunkMonitor;
+use crate::trunks::path_probes::PathProbes;
 
 /// The transaction user of one SIP thread, with its calls.
 pub struct Gateway {
@@ -65,6 +66,7 @@ pub struct Gateway {
     phones: Phones,
     lookups: Lookups,
     byes: PendingByes,
+    path_probes: PathProbes,
     failover: Failover,
     fallback_calls: FallbackCalls,
     ringing: Ringing,
@@ -108,6 +110,7 @@ impl Gateway {
                 phones: Phones::new(Arc::clone(&config), services.clone(), sender.clone()),
                 lookups: Lookups::new(Arc::clone(&services.phones)),
                 byes: PendingByes::new(services.clone()),
+                path_probes: PathProbes::default(),
                 failover: Failover::default(),
                 fallback_calls: FallbackCalls::default(),
                 ringing: Ringing::new(&services.ringer, sender.clone()),
@@ -223,6 +226,11 @@ impl Gateway {
             return endpoint.respond(request.tx, &Reply::new(400), now);
         }
         match message.method() {
+            // The caller repeats it to the next holder of the address, and only that gateway may serve or record the call.
+            Method::Invite if !in_dialog && self.config.has_lost_address(request.flow) => {
+                tracing::debug!("an INVITE is dropped, because its floating address has left");
+                endpoint.abandon(request.tx);
+            }
             Method::Invite if !in_dialog && has_replaces => {
                 replaces::handle_invite(request, &mut self.context(endpoint, now))
             }
@@ -306,7 +314,9 @@ impl Gateway {
         if response.status() >= 200 && !matches!(token, Some(Token::Bye(_))) {
             self.edge.verify_source(flow.peer.ip(), now);
         }
+        self.services.outbound.carriers().note_response(flow.peer);
         match token {
+            Some(Token::PathProbe(token)) => self.path_probes.handle_response(token, endpoint),
             Some(Token::Call(slot)) => {
                 self.context(endpoint, now).with_call(slot, |call, cx| {
                     call.handle_response(tx, response, flow, cx)
@@ -347,11 +357,14 @@ impl Gateway {
                 self.context(endpoint, now)
                     .with_call(slot, |call, cx| call.handle_failure(tx, failure, cx));
             }
+            Some(Token::PathProbe(token)) => {
+                self.path_probes.handle_failure(token, failure, endpoint)
+            }
             Some(Token::Bye(_)) => self.byes.handle_failure(packed, tx, failure, endpoint, now),
             Some(Token::TrunkTask(_)) => self
                 .shared
                 .trunk_monitor()
-                .handle_failure(packed, tx, endpoint, now),
+                .handle_failure(packed, tx, failure, endpoint, now),
             Some(Token::Recording(_)) => self
                 .siprec
                 .handle_failure(packed, tx, failure, endpoint, now),
@@ -436,7 +449,15 @@ impl Gateway {
             GatewayCommand::Transfer(order) => route::transfer_order(*order, cx),
             GatewayCommand::Failover(order) => failover::handle_order(*order, cx),
             GatewayCommand::Verified(peer) => self.edge.add_verified(peer, now),
-            GatewayCommand::Resolver(resolver) => self.resolver = Some(resolver),
+            GatewayCommand::Resolver(resolver) => {
+                self.shared
+                    .trunk_monitor()
+                    .set_locals(resolver.locals().clone());
+                self.resolver = Some(resolver);
+            }
+            GatewayCommand::Probe(order) => {
+                self.path_probes.send(*order, &self.config, endpoint, now)
+            }
             GatewayCommand::Trunks(plans) => {
                 let vault = self.services.plane.vault();
                 self.shared

@@ -9,6 +9,8 @@ pub(crate) enum Token {
     Call(Slot),
     /// A probe or a registration of the trunk monitor.
     TrunkTask(u32),
+    /// An OPTIONS that checks the path to a carrier.
+    PathProbe(u32),
     /// A BYE, which outlives its call.
     Bye(u32),
     /// A session with the SIPREC recorder.
@@ -26,6 +28,8 @@ impl Token {
 
     const RECORDING_KIND: u64 = 6;
 
+    const PATH_PROBE_KIND: u64 = 8;
+
     /// `tandem-registrar` adds the lower half itself.
     pub(crate) const SUBSCRIPTION_KIND: u64 = 20;
 
@@ -34,6 +38,7 @@ impl Token {
         let (kind, number) = match self {
             Self::Call(slot) => return slot.number(),
             Self::TrunkTask(number) => (Self::TRUNK_TASK_KIND, number),
+            Self::PathProbe(number) => (Self::PATH_PROBE_KIND, number),
             Self::Bye(number) => (Self::BYE_KIND, number),
             Self::Recording(number) => (Self::RECORDING_KIND, number),
             Self::Subscription(number) => (Self::SUBSCRIPTION_KIND, number),
@@ -47,6 +52,7 @@ impl Token {
         match packed >> 32 {
             kind if kind % 2 == 1 => Some(Self::Call(Slot::of(packed))),
             Self::TRUNK_TASK_KIND => Some(Self::TrunkTask(number)),
+            Self::PATH_PROBE_KIND => Some(Self::PathProbe(number)),
             Self::BYE_KIND => Some(Self::Bye(number)),
             Self::RECORDING_KIND => Some(Self::Recording(number)),
             Self::SUBSCRIPTION_KIND => Some(Self::Subscription(number)),
@@ -80,6 +86,7 @@ mod tests {
     fn other_tokens_keep_their_kind() {
         for kind in [
             Token::TrunkTask,
+            Token::PathProbe,
             Token::Bye,
             Token::Recording,
             Token::Subscription,

@@ -335,6 +335,12 @@ impl Dialog {
         self.flow
     }
 
+    /// The flow that our next request takes first. Over TCP and TLS, it names the port at which the peer listens.
+    #[must_use]
+    pub fn request_flow(&self) -> Flow {
+        self.flows()[0]
+    }
+
     /// Whether requests go to the peer without a proxy.
     #[must_use]
     pub fn is_direct(&self) -> bool {
@@ -388,7 +394,7 @@ impl Dialog {
     ) -> (OutgoingRequest, Flow) {
         self.local_sequence += 1;
         let request = self.compose(method, self.local_sequence, extra);
-        (request, self.flows()[0])
+        (request, self.request_flow())
     }
 
     fn compose(

@@ -180,6 +180,13 @@ impl Probe {
         }
     }
 
+    /// Like [`Self::stop`], and ends the retransmissions of the open request too.
+    pub fn withdraw(&mut self, endpoint: &mut Endpoint) {
+        if let Some((tx, _)) = self.open.take() {
+            endpoint.forget_request(tx);
+        }
+    }
+
     fn record_result(&mut self, status: Option<u16>, round_trip: Option<Duration>, now: Instant) {
         self.open = None;
         self.health = match status {
@@ -192,7 +199,8 @@ impl Probe {
         self.next = now + self.shortened(self.interval, 100);
     }
 
-    fn send_options(&mut self, endpoint: &mut Endpoint, now: Instant) {
+    /// Sends a request now, without waiting for its time.
+    pub fn send_options(&mut self, endpoint: &mut Endpoint, now: Instant) {
         self.sequence += 1;
         let own = contact(self.target, false, &self.host);
         let headers = [

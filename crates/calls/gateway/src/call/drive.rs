@@ -99,11 +99,12 @@ impl LiveCall {
         self.follow_refer(cx);
         while !self.is_finished {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
-            if let Some(output) = fence::next_output(self, cx) {
-                if let Side::Outbound(outbound) = &mut self.side
-                    && outbound.defer_end(&output)
-                {
-                    continue;
+            if let Some(mut output) = fence::next_output(self, cx) {
+                if let Side::Outbound(outbound) = &mut self.side {
+                    outbound.blame_silence(&mut output);
+                    if outbound.defer_end(&output) {
+                        continue;
+                    }
                 }
                 let input = self.carry_out(output, cx);
                 self.handle_inputs(input, cx.now);
@@ -331,7 +332,12 @@ impl LiveCall {
             && outbound.cancel(&fields, cx.services, cx.endpoint, cx.now)
         {
             // The call is released without waiting for the callee's response, which is normally 487 (RFC 3261 §9.2).
-            self.final_status = 487;
+            // A timeout counts as 408 (RFC 3261 §8.1.3.1).
+            self.final_status = if reason == ReasonCode::TrunkSilent {
+                408
+            } else {
+                487
+            };
         }
     }
 

@@ -194,7 +194,10 @@ impl LiveCall {
                 let timed_out = inbound.handle_timeout(self.peer.flow(), cx.endpoint, cx.now);
                 self.handle_inputs(timed_out, cx.now);
             }
-            Side::Outbound(outbound) => outbound.handle_timeout(cx.endpoint, cx.now),
+            Side::Outbound(outbound) => {
+                outbound.check_silence(self.slot, cx.node(), cx.now);
+                outbound.handle_timeout(cx.endpoint, cx.now);
+            }
         }
         let inputs = self.wake_parts(cx);
         self.handle_inputs(inputs, cx.now);

@@ -149,6 +149,12 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
                 call.drive(cx);
             }
         }
+        CallCommand::PathLost => {
+            if let Side::Outbound(outbound) = &mut call.side {
+                outbound.handle_lost_path(cx.endpoint, cx.now);
+                call.drive(cx);
+            }
+        }
         CallCommand::NextTrunk(NextTrunk::None) => reroute::handle_found(call, None, cx),
         CallCommand::NextTrunk(NextTrunk::Here(found)) => {
             reroute::handle_found(call, Some(found), cx);

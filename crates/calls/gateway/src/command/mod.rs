@@ -73,6 +73,8 @@ pub enum GatewayCommand {
     Resolver(Resolver),
     /// Monitor and register these outbound trunks, and no others. For the first thread only.
     Trunks(Vec<TrunkPlan>),
+    /// Send one OPTIONS to a server whose path is in doubt.
+    Probe(Box<ProbeOrder>),
     /// Accept no new calls, and remove all registrations.
     Drain,
     /// Refuse new calls, or accept them again, at an operator's request.
@@ -117,6 +119,8 @@ pub enum CallCommand {
     Redirected(Box<[u8]>, LookupResult),
     /// The search for the next trunk of the call's route set is over.
     NextTrunk(NextTrunk),
+    /// This gateway has lost its path to the call's silent trunk, and another one can repeat the INVITE.
+    PathLost,
     /// Whether the agent of the call, which seems silent, is placing a transfer.
     SilenceChecked { is_transferring: bool },
     /// The looked-up address of a host name in the peer's SDP.
@@ -132,6 +136,14 @@ impl CallCommand {
     pub(crate) fn post(self, call: Slot, sender: &CommandSender<GatewayCommand>) {
         sender.reply(GatewayCommand::Call(call, self));
     }
+}
+
+/// A request for one OPTIONS. The requester is told whether a response has come within `timeout`.
+#[derive(Debug)]
+pub struct ProbeOrder {
+    pub(crate) flow: Flow,
+    pub(crate) timeout: Duration,
+    pub(crate) requester: oneshot::Sender<bool>,
 }
 
 /// The addresses of a dialog's first route or Contact. A look-up that has failed has none.

@@ -246,7 +246,11 @@ pub enum NextTrunk {
 /// Takes the requester of a call that goes on at another gateway, and the reason if it has ended here meanwhile. Dropping
 /// it ends the call there.
 #[derive(Debug)]
-pub struct Successor(pub(crate) oneshot::Sender<(Requester, Option<ReasonCode>)>);
+pub struct Successor {
+    pub(crate) sender: oneshot::Sender<(Requester, Option<ReasonCode>)>,
+    /// Whether that gateway calls the same trunk, which therefore has not failed.
+    pub(crate) is_repeated: bool,
+}
 
 /// A call over the trunk that was found.
 pub struct FoundTrunk {

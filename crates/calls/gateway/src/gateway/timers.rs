@@ -18,7 +18,11 @@ struct Timer {
 }
 
 /// In the order of their work. The calls come last, because the others may give them deadlines that are due already.
-const TIMERS: [Timer; 11] = [
+const TIMERS: [Timer; 12] = [
+    Timer {
+        poll: |gateway| gateway.path_probes.poll_timeout(),
+        handle: |gateway, endpoint, now| gateway.path_probes.handle_timeout(endpoint, now),
+    },
     Timer {
         poll: |gateway| gateway.own_trunk_monitor()?.poll_timeout(),
         handle: |gateway, endpoint, now| {

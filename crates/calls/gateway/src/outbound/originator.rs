@@ -206,6 +206,9 @@ impl Originator {
             request.correlation_id = self.first_call_in(&request.participant.room).await;
         }
         let is_counted_elsewhere = request.earlier_invite().is_some();
+        if is_counted_elsewhere {
+            toll::adopt(&self.plane, &self.usage, &request);
+        }
         let begun = if request.dial.route.is_some() {
             self.begin_over_set(request, span).await
         } else {

@@ -9,6 +9,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use futures::FutureExt as _;
 use tandem_call_log::DialAttempt;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::AttemptOutcome;
@@ -25,6 +26,7 @@ use tokio::sync::oneshot;
 
 use crate::command::orders::FoundTrunk;
 use crate::guard::DestinationGuard;
+use crate::outbound::silent_invite::SilentInvite;
 use crate::record::steps;
 use crate::services::Services;
 use crate::sip::next_hop::{MAX_TARGETS, next_hop};
@@ -82,11 +84,9 @@ impl TrunkSearch {
         mut request: OutboundRequest,
         unresolved: &mut Vec<DialAttempt>,
     ) -> Result<Found, NotTaken> {
-        if request.earlier_invite().is_some() {
-            toll::adopt(&self.plane, &self.usage, &request);
-        }
         let stage = request
-            .earlier_attempts()
+            .earlier
+            .as_ref()
             .map_or(Stage::FirstAttempt, |_| Stage::Arrival);
         let mut search = Search {
             stage,
@@ -113,14 +113,16 @@ impl TrunkSearch {
         }
     }
 
-    /// Finds the next trunk of a call whose trunk has failed, unless the call has `ended` before. `sequence` is the `CSeq`
-    /// number of its last INVITE. The call is not counted for a trunk that this gateway is to call.
+    /// Finds a gateway that repeats a `silent` INVITE, or else the next trunk of the call, unless that has `ended` before.
+    /// `sequence` is the `CSeq` number of its last INVITE. The call is not counted for a trunk that this gateway is to call.
     pub(crate) async fn next(
         &self,
         mut request: OutboundRequest,
+        silent: Option<SilentInvite>,
         sequence: u32,
-        ended: impl Future,
+        ended: oneshot::Receiver<()>,
     ) -> Option<Found> {
+        let ended = ended.shared();
         let call = request.call.clone();
         // The room may have narrowed the regions of the call, or given it another identity.
         self.plane.calls().read_live(&call, |record| {
@@ -129,6 +131,17 @@ impl TrunkSearch {
                 request.participant.identity.clone_from(identity);
             }
         })?;
+        if let Some(silent) = silent
+            && let Some(passed) = self
+                .detour(&request, &silent, sequence, ended.clone())
+                .await
+                .ok()?
+        {
+            return Some(Found::Elsewhere(passed));
+        }
+        if !has_untried(&request) {
+            return None;
+        }
         let mut unresolved = Vec::new();
         let mut search = Search {
             stage: Stage::Failover,
@@ -140,6 +153,52 @@ impl TrunkSearch {
         let calls = self.plane.calls();
         calls.update(&call, |record| steps::add_attempts(record, unresolved));
         found.ok()
+    }
+
+    /// Passes a call on to a gateway that repeats its INVITE. `None` if there is none, or if the call has `ended` before.
+    ///
+    /// # Errors
+    /// [`ReasonCode::NodeLost`] if the other gateway may have sent its INVITE.
+    async fn detour(
+        &self,
+        request: &OutboundRequest,
+        silent: &SilentInvite,
+        sequence: u32,
+        ended: impl Future,
+    ) -> Result<Option<PassedCall>, NotTaken> {
+        let mut ended = pin!(ended);
+        let mut refusals = Refusals::default();
+        // A call that has another trunk does better to try that at once.
+        let awaits_verdict = !has_untried(request);
+        loop {
+            let node = tokio::select! {
+                biased;
+                _ = &mut ended => None,
+                node = async {
+                    if awaits_verdict {
+                        silent.await_verdicts(self.chooser.carriers()).await;
+                    }
+                    silent.gateway_with_path(request, &self.chooser, &mut refusals).await
+                } => node,
+            };
+            let Some((node, mut earlier)) = node.zip(self.earlier_attempts(request, sequence))
+            else {
+                return Ok(None);
+            };
+            if let Some(invite) = &mut earlier.invite {
+                invite.is_repeated = true;
+            }
+            let request = with_present_trunk(request.clone());
+            match self
+                .chooser
+                .pass_on(node, request, earlier, &mut refusals)
+                .await
+            {
+                Ok(None) => {}
+                Err(error) if error.reason != ReasonCode::NodeLost => return Ok(None),
+                passed => return passed,
+            }
+        }
     }
 
     /// Whether a call has another trunk that is neither failing nor at a limit.
@@ -155,15 +214,15 @@ impl TrunkSearch {
     /// Tells the circuit breaker of a call's trunk that the call has reached its callee.
     pub(crate) fn report_served(&self, request: &OutboundRequest) {
         if let Some(trunk) = self.called_trunk(request) {
-            self.chooser.health().note_served(&trunk.id);
+            self.chooser.carriers().note_served(&trunk.id);
         }
     }
 
     /// Tells the circuit breaker of a call's trunk that the call has failed there.
     pub(crate) fn report_failure(&self, request: &OutboundRequest, failure: TrunkFailure) {
         if let Some(trunk) = self.called_trunk(request) {
-            let health = self.chooser.health();
-            health.note_failure(&trunk, failure, Instant::now());
+            let carriers = self.chooser.carriers();
+            carriers.note_failure(&trunk, failure, Instant::now());
         }
     }
 
@@ -238,7 +297,7 @@ impl TrunkSearch {
                 let trunk = request.dial.trunk_id.clone();
                 // The last trunk of a first search is counted with the record, or by the gateway that has passed the call on.
                 if !is_last || search.stage == Stage::Failover {
-                    count_failed_attempt(trunk.as_ref());
+                    count_failed_attempt(&request, error.reason);
                 }
                 search.unresolved.push(DialAttempt {
                     started,
@@ -313,6 +372,7 @@ impl TrunkSearch {
                     ),
                     sip_call_id: record.sip_call_id.clone(),
                     sequence,
+                    is_repeated: false,
                 }),
             }
         })
@@ -330,6 +390,15 @@ fn without_present_trunk(mut request: OutboundRequest) -> OutboundRequest {
         route
             .untried
             .retain(|id| Some(id) != dial.trunk_id.as_ref());
+    }
+    request
+}
+
+/// Makes the present trunk of a call the first of its untried ones again.
+fn with_present_trunk(mut request: OutboundRequest) -> OutboundRequest {
+    let dial = &mut request.dial;
+    if let (Some(route), Some(trunk)) = (&mut dial.route, &dial.trunk_id) {
+        route.untried.insert(0, trunk.clone());
     }
     request
 }

@@ -49,7 +49,7 @@ fn request(s: &mut Sampler) -> OutboundRequest {
     fill! { s, OutboundRequest {
         call, rule, dial: dial, participant: participant, region: None, residency, limits: Default::default(),
         owner: owner(s), wait_until_answered, ends_with_asker, may_be_repeat: false, revision, role, is_emergency,
-        inheritance: Default::default(), correlation_id, other_parties,
+        inheritance: Default::default(), correlation_id, other_parties, earlier: None,
     } }
 }
 

@@ -15,24 +15,27 @@ use std::time::{Duration, Instant};
 use ahash::RandomState;
 use tandem_call_log::trunks::{
     RegistrationStage, RegistrationState as Registered, TargetHealth, TargetState, TrunkState,
-    TrunkStates,
 };
 use tandem_control_plane::Vault;
+use tandem_dispatch::carrier_paths::{Suspicion, Symptom};
 use tandem_model::{ProjectId, Timestamp, TrunkId};
-use tandem_outbound::Outbound;
 use tandem_outbound::lines::{ClaimStage, LineDuty, LineTerm, Lines};
+use tandem_outbound::{Carriers, Outbound};
 use tandem_pools::Permit;
-use tandem_sip_io::LookupError;
+use tandem_sip_io::{Locals, LookupError};
 use tandem_sip_proto::{
-    ClientTx, Deadlines, Endpoint, Flow, Health, Message, Probe, Registrant, RegistrationState,
+    ClientTx, Deadlines, Endpoint, Failure, Flow, Health, Message, Probe, Registrant,
+    RegistrationState, TlsFailure,
 };
 use tandem_telemetry::{instruments, now as wall_clock};
 
 use super::binding::{binding, probe_uri};
+use super::path_probes::server_of;
 use super::turns::Turns;
 use crate::command::TrunkPlan;
 use crate::config::GatewayConfig;
 use crate::sip::next_hop::MAX_TARGETS;
+use crate::sip::outcome::tls_cause;
 use crate::token::Token;
 
 /// How long a probe waits if too many are pending.
@@ -46,7 +49,9 @@ pub(crate) struct TrunkMonitor {
     deadlines: Deadlines<u64>,
     last_token: u32,
     turns: Turns,
-    states: TrunkStates,
+    carriers: Arc<Carriers>,
+    /// Absent for a moment at the start of the node.
+    locals: Option<Locals>,
     lines: Arc<Lines>,
     is_draining: bool,
 }
@@ -78,6 +83,8 @@ struct Task {
     turn: Option<Instant>,
     /// Held while a probe waits for its response.
     permit: Option<Permit>,
+    /// Why its last request has failed, if that was the TLS handshake.
+    tls_failure: Option<TlsFailure>,
     work: Work,
 }
 
@@ -111,6 +118,21 @@ impl Work {
             Self::Register(registrant) => registrant.poll_timeout(),
         }
     }
+
+    fn targets(&self) -> &[Flow] {
+        match self {
+            Self::Probe(probe) => std::slice::from_ref(probe.target()),
+            Self::Register(registrant) => registrant.targets(),
+        }
+    }
+
+    /// Whether its last request has got no response.
+    fn is_silent(&self) -> bool {
+        match self {
+            Self::Probe(probe) => probe.health() == Health::Down && probe.status().is_none(),
+            Self::Register(one) => one.failures() > 0 && one.status().is_none(),
+        }
+    }
 }
 
 impl TrunkMonitor {
@@ -121,10 +143,15 @@ impl TrunkMonitor {
             deadlines: Deadlines::default(),
             last_token: 0,
             turns: Turns::new(),
-            states: outbound.trunk_states().clone(),
+            carriers: Arc::clone(outbound.carriers()),
+            locals: None,
             lines: Arc::clone(outbound.lines()),
             is_draining: false,
         }
+    }
+
+    pub(crate) fn set_locals(&mut self, locals: Locals) {
+        self.locals = Some(locals);
     }
 
     /// Follows these plans from now on, and stops monitoring all other trunks.
@@ -209,10 +236,7 @@ impl TrunkMonitor {
             .tasks
             .values()
             .filter(|task| task.project == project)
-            .find(|task| match &task.work {
-                Work::Probe(probe) => is_there(probe.target()),
-                Work::Register(registrant) => registrant.targets().iter().any(is_there),
-            });
+            .find(|task| task.work.targets().iter().any(is_there));
         found.map(|task| &task.trunk)
     }
 
@@ -249,6 +273,7 @@ impl TrunkMonitor {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        self.note_failure(token, None);
         self.update_task(token, now, |work| match work {
             Work::Probe(probe) => probe.handle_response(tx, message, now),
             Work::Register(registrant) => registrant.handle_response(tx, message, endpoint, now),
@@ -259,13 +284,31 @@ impl TrunkMonitor {
         &mut self,
         token: u64,
         tx: ClientTx,
+        failure: Failure,
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        self.note_failure(token, Some(failure));
         self.update_task(token, now, |work| match work {
             Work::Probe(probe) => probe.handle_failure(tx, now),
             Work::Register(registrant) => registrant.handle_failure(tx, endpoint, now),
         });
+    }
+
+    fn note_failure(&mut self, token: u64, failure: Option<Failure>) {
+        if let Some(task) = self.tasks.get_mut(&token) {
+            task.tls_failure = match failure {
+                Some(Failure::Tls(failure)) => Some(failure),
+                Some(_) | None => None,
+            };
+        }
+    }
+
+    /// Why the TLS handshake with one of a trunk's servers fails.
+    fn tls_fault(&self, trunk: &MonitoredTrunk) -> Option<Box<str>> {
+        let mut tokens = trunk.probes.iter().chain(&trunk.registrant);
+        let failure = tokens.find_map(|token| self.tasks.get(token)?.tls_failure)?;
+        Some(tls_cause(failure).cause().trim_end_matches('.').into())
     }
 
     fn follow_plan(
@@ -502,6 +545,7 @@ impl TrunkMonitor {
             deadline,
             turn: None,
             permit: None,
+            tls_failure: None,
             work,
         };
         self.tasks.insert(token, task);
@@ -544,6 +588,26 @@ impl TrunkMonitor {
         // Sending OPTIONS does not change the published state.
         if !is_open {
             self.publish_state(&trunk, now);
+            self.report_silence(token);
+        }
+    }
+
+    /// Has the path of a task checked whose last request has got no response.
+    fn report_silence(&self, token: u64) {
+        let task = self.tasks.get(&token).filter(|task| task.work.is_silent());
+        let Some((task, locals)) = task.zip(self.locals.as_ref()) else {
+            return;
+        };
+        for flow in task.work.targets() {
+            if let Some(server) = server_of(*flow, locals) {
+                self.carriers.suspect(Suspicion {
+                    server,
+                    symptom: Symptom::NoResponse,
+                    project: task.project,
+                    trunk: Some(task.trunk.clone()),
+                    is_floating: locals.floating_ip(flow.advertised.ip()).is_some(),
+                });
+            }
         }
     }
 
@@ -557,7 +621,7 @@ impl TrunkMonitor {
             .and_then(|token| self.registrant(token));
         if monitored.is_leaving && registrant.is_none() {
             self.trunks.remove(id);
-            return self.states.set(id, None);
+            return self.carriers.set_monitored(id, None);
         }
         if let Some(term) = monitored.term {
             let contact = registrant.and_then(Registrant::contact);
@@ -570,11 +634,22 @@ impl TrunkMonitor {
             .iter()
             .filter_map(|token| self.probe(*token));
         let state = TrunkState {
-            fault: monitored.fault.clone(),
+            fault: monitored
+                .fault
+                .clone()
+                .or_else(|| self.tls_fault(monitored)),
             targets: targets.map(target_state).collect(),
+            peers: monitored
+                .probes
+                .iter()
+                .chain(&monitored.registrant)
+                .filter_map(|token| self.tasks.get(token))
+                .flat_map(|task| task.work.targets())
+                .map(|flow| flow.peer.ip().to_canonical())
+                .collect(),
             registration: registrant.map(|one| registered(one, &monitored.registrar, now)),
         };
-        self.states.set(id, Some(state));
+        self.carriers.set_monitored(id, Some(state));
     }
 
     fn next_token(&mut self) -> u64 {
@@ -603,7 +678,7 @@ pub(crate) fn is_same(one: &Flow, other: &Flow) -> bool {
         && one.local.ip() == other.local.ip()
 }
 
-fn call_id() -> String {
+pub(super) fn call_id() -> String {
     format!("{:032x}", rand::random::<u128>())
 }
 

@@ -23,6 +23,7 @@ use tokio::time::timeout;
 
 use super::addresses::{AddressKey, AddressKind, Query, TrunkAddresses, are_same};
 use super::binding::registrar_at;
+use super::path_probes::PathProber;
 use crate::command::{GatewayCommand, TrunkPlan};
 use crate::guard::DestinationGuard;
 use crate::sip::next_hop::first_hop;
@@ -53,6 +54,10 @@ impl TrunkPlanner {
         command_sender: CommandSender<GatewayCommand>,
     ) -> Self {
         let carriers = guard.clone().follow_carriers(resolver.clone());
+        outbound.carriers().set_prober(Box::new(PathProber {
+            command_sender: command_sender.clone(),
+            locals: resolver.locals().clone(),
+        }));
         let planner = PlannerTask {
             nodes,
             outbound,
@@ -172,8 +177,7 @@ impl PlannerTask {
 
     /// Returns whether the catalog or the silent trunks have changed.
     fn update_trunks(&mut self, catalog: &ClusterCatalog) -> bool {
-        let health = self.outbound.trunk_chooser().health();
-        let silent = health.follow_probes(catalog);
+        let silent = self.outbound.carriers().follow_probes(catalog);
         let is_known = self.revision.replace(catalog.revision()) == Some(catalog.revision());
         if is_known && silent == self.silent {
             return false;

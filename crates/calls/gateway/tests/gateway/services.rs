@@ -73,10 +73,7 @@ pub(crate) fn start(
             Arc::clone(&phones),
             tasks,
         )),
-        replication: Arc::new(Replication::new(
-            Arc::clone(&nodes),
-            Arc::clone(outbound.gateway()),
-        )),
+        replication: Arc::new(Replication::new(Arc::clone(&nodes), &outbound)),
         nodes,
         usage,
         phones,

@@ -59,6 +59,8 @@ pub struct Silence {
     pub since: Instant,
     /// Whether the target has sent 100.
     pub has_response: bool,
+    /// Whether no further target is left to try.
+    pub is_last_target: bool,
 }
 
 /// Why a call was not answered.

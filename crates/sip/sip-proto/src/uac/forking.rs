@@ -115,6 +115,7 @@ impl ForkingUac {
         Some(Silence {
             since: attempt.sent_at,
             has_response: attempt.has_response,
+            is_last_target: uac.targets.is_empty(),
         })
     }
 

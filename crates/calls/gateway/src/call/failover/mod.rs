@@ -461,15 +461,14 @@ pub(super) fn handle_source(
 pub(super) fn handle_media(call: &mut LiveCall, is_flowing: bool, cx: &mut CallContext<'_>) {
     let is_expected = call.is_answered() && call.media.is_two_way() && !call.failover.is_frozen();
     if is_flowing {
-        cx.services
-            .replication
-            .handle_audio(call.peer.flow().peer.ip());
+        let peer = call.peer.flow().peer.ip();
+        cx.services.outbound.carriers().note_audio(peer);
     }
     if is_flowing && call.failover.has_come_here() {
         cx.services.replication.copies().note_audio(&call.id);
     }
     if is_expected && !is_flowing {
-        path::report_stall(&call.sip(), cx.node(), cx.now);
+        path::report_stall(&mut call.sip(), cx.node(), cx.now);
     }
     let peer_media = &mut call.failover.peer_media;
     let due_at = peer_media.poll_timeout();

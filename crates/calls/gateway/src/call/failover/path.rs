@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use tandem_dispatch::carrier_paths::{Suspicion, Symptom};
 use tandem_failover_io::{Ownership, Reception};
 use tandem_model::CallId;
 
@@ -10,17 +11,39 @@ use crate::call::SipSession;
 use crate::call::media::CallMedia;
 use crate::call::node::LocalNode;
 use crate::services::Services;
+use crate::trunks::path_probes::server_of;
 
 /// Reports that the audio of a call has stopped, if that is a surprise. The call's history must not have the stop yet.
-pub(super) fn report_stall(call: &SipSession<'_>, node: LocalNode<'_>, now: Instant) {
-    // The audio at a floating address stops whenever that moves, and the loopback has no path to lose.
-    if call.failover.peer_media.is_reliable(now)
-        && !is_floating(call.media, node.config)
-        && !call.media.local().ip().is_loopback()
-    {
-        tracing::debug!(call = %call.id, "the steady audio of a call has stopped");
+pub(super) fn report_stall(call: &mut SipSession<'_>, node: LocalNode<'_>, now: Instant) {
+    // The loopback has no path to lose.
+    if !call.failover.peer_media.is_reliable(now) || call.media.local().ip().is_loopback() {
+        return;
+    }
+    tracing::debug!(call = %call.id, "the steady audio of a call has stopped");
+    if let Some(suspicion) = suspicion(call, node) {
+        node.services.outbound.carriers().suspect(suspicion);
+    }
+    // The audio at a floating address stops whenever that moves, so it justifies no trial.
+    if !is_floating(call.media, node.config) {
         node.services.replication.handle_stall(call.id);
     }
+}
+
+/// `None` for a registered phone, whose NAT lets no other gateway's OPTIONS in.
+fn suspicion(call: &mut SipSession<'_>, node: LocalNode<'_>) -> Option<Suspicion> {
+    let dial = call.side.request().map(|request| &request.dial);
+    if call.info.account.is_some() || dial.is_some_and(|dial| dial.phones.is_some()) {
+        return None;
+    }
+    let trunk = dial.and_then(|dial| dial.trunk_id.clone());
+    let flow = call.side.dialog()?.request_flow();
+    Some(Suspicion {
+        server: server_of(flow, node.resolver?.locals())?,
+        symptom: Symptom::NoAudio,
+        project: call.id.project(),
+        trunk,
+        is_floating: is_floating(call.media, node.config),
+    })
 }
 
 pub(super) fn reception(

@@ -11,7 +11,6 @@ use tandem_dispatch::route_sets::DEFAULT_ATTEMPT_TIMEOUT;
 use tandem_model::{FailoverPolicy, ReasonCode};
 use tandem_outbound::{CallFailed, OutboundRequest, TrunkFailure, TrunkRoute};
 use tandem_sip_proto::{Refused, RefusedBy, Silence};
-use tokio::sync::oneshot;
 
 use crate::outbound::trunk_search::{TrunkSearch, failure_after};
 use crate::sip::outcome::has_cause_of_callee;
@@ -35,23 +34,8 @@ enum State {
     Overdue,
     /// The callee has rung or has decided, so the call stays with this trunk.
     Served,
-    /// The trunk has failed the call. `search` is `None` once the next trunk is no longer being sought.
-    Failed {
-        outcome: AttemptOutcome,
-        search: Option<Search>,
-    },
-}
-
-/// The deferred events of a call whose next trunk is being sought. Another gateway may have the call by then, so nothing that
-/// ends it is carried out before the result is known.
-#[derive(Default)]
-pub(super) struct Search {
-    /// Dropping it ends the search, unless the call is on its way to another gateway.
-    running: Option<oneshot::Sender<()>>,
-    /// Another participant has the call's identity now. It may be this call at its next gateway.
-    pub(super) is_displaced: bool,
-    /// The reason for which the call's state machine has ended.
-    pub(super) end: Option<ReasonCode>,
+    /// The trunk has failed the call.
+    Failed,
 }
 
 impl TrunkAttempt {
@@ -151,49 +135,9 @@ impl TrunkAttempt {
             || (!silence.has_response && self.search.can_leave_failing_trunk(request))
     }
 
-    /// Notes that the next trunk is being sought. The receiver resolves when the result is no longer needed.
-    pub(super) fn begin_search(
-        &mut self,
-        outcome: AttemptOutcome,
-    ) -> (TrunkSearch, oneshot::Receiver<()>) {
-        let (running, ended) = oneshot::channel();
-        let search = Some(Search {
-            running: Some(running),
-            ..Search::default()
-        });
-        self.state = State::Failed { outcome, search };
-        (self.search.clone(), ended)
-    }
-
-    /// Ends the search for the next trunk. `None` if there is none.
-    pub(super) fn take_search(&mut self) -> Option<(AttemptOutcome, Search)> {
-        let State::Failed { outcome, search } = &mut self.state else {
-            return None;
-        };
-        Some((*outcome, search.take()?))
-    }
-
-    fn running_search(&mut self) -> Option<&mut Search> {
-        match &mut self.state {
-            State::Failed { search, .. } => search.as_mut(),
-            State::Pending | State::Overdue | State::Served => None,
-        }
-    }
-
-    /// Notes the displacement of the call's participant, if the next trunk is being sought. Returns whether it is.
-    pub(super) fn defer_displacement(&mut self) -> bool {
-        let search = self.running_search();
-        search.map(|search| search.is_displaced = true).is_some()
-    }
-
-    /// Notes the end of the call, if the next trunk is being sought. Returns whether it is.
-    pub(super) fn defer_end(&mut self, reason: ReasonCode) -> bool {
-        let Some(search) = self.running_search() else {
-            return false;
-        };
-        search.running.take();
-        search.end = Some(reason);
-        true
+    /// Notes that the call leaves its trunk.
+    pub(super) fn leave(&mut self) {
+        self.state = State::Failed;
     }
 }
 

@@ -24,6 +24,7 @@ impl Outbound {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        self.silent = None;
         let is_forwarded = self.note_forwarding(&response, services);
         let Some(invite) = self.invite() else { return };
         invite.handle_response(tx, response, flow, endpoint, now);

@@ -1,5 +1,6 @@
 //! Outbound calls: `placing.rs` begins one and sends its INVITE, and `responses.rs` applies the callee's responses.
-//! `attempts.rs` and `reroute.rs` take the call of a route set from one trunk to the next.
+//! `attempts.rs` and `reroute.rs` take the call of a route set from one trunk to the next, and `silence.rs` takes a call
+//! without any response to another gateway.
 //!
 //! A *route set* is a group of outbound trunks that a call may try one after another. The *requester* has asked for the
 //! call, and is told when it begins, is answered or fails. The *referrer* is the call whose peer has asked for this one
@@ -13,6 +14,7 @@ pub(crate) mod placing;
 mod redirect;
 pub(crate) mod reroute;
 pub(super) mod responses;
+mod silence;
 
 use std::net::IpAddr;
 use std::time::Instant;
@@ -29,6 +31,8 @@ use tracing::Span;
 use self::attempts::TrunkAttempt;
 use self::offers::OfferedSessions;
 use self::redirect::Redirects;
+use self::reroute::Search;
+use self::silence::SilentTrunk;
 use crate::command::Referrer;
 use crate::command::orders::Requester;
 use crate::sip::invitation;
@@ -41,6 +45,14 @@ pub(crate) struct Outbound {
     redirects: Redirects,
     /// Set for a call over a route set, until it ends.
     attempt: Option<TrunkAttempt>,
+    /// Set while the call's next trunk or gateway is being sought.
+    search: Option<Search>,
+    /// Set from the INVITE to the first response of its trunk.
+    silent: Option<Box<SilentTrunk>>,
+    /// Whether another gateway may repeat the INVITE. A call that is bound to another call of this thread must stay.
+    can_change_gateway: bool,
+    /// Whether this gateway repeats the INVITE of another one.
+    is_repeated: bool,
     /// The CSeq number of the last INVITE to an earlier trunk.
     sequence: u32,
     /// See [`Self::is_arriving`].
@@ -111,6 +123,10 @@ impl Outbound {
             resolver,
             redirects: Redirects::new(Default::default()),
             attempt: None,
+            search: None,
+            silent: None,
+            can_change_gateway: false,
+            is_repeated: false,
             sequence: 0,
             offered: OfferedSessions::default(),
             is_arriving: false,
@@ -196,6 +212,7 @@ impl Outbound {
         }
         self.sip_call_id = dialog.call_id().into();
         self.addresses.clear();
+        self.silent = None;
         self.stage = Stage::Talking(Box::new(dialog));
     }
 
@@ -212,7 +229,10 @@ impl Outbound {
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         match &self.stage {
-            Stage::Calling(uac) => uac.poll_timeout().into_iter().chain(self.silent_at()).min(),
+            Stage::Calling(uac) => [uac.poll_timeout(), self.silent_at(), self.suspicious_at()]
+                .into_iter()
+                .flatten()
+                .min(),
             Stage::Waiting(..) | Stage::Talking(_) | Stage::Over => None,
         }
     }
@@ -248,6 +268,8 @@ impl Outbound {
     pub(super) fn end(&mut self, reason: ReasonCode) {
         self.stage = Stage::Over;
         self.attempt = None;
+        self.search = None;
+        self.silent = None;
         let why = self
             .failure
             .take()

@@ -27,6 +27,7 @@ use tracing::Span;
 use super::attempts::TrunkAttempt;
 use super::offers::{OfferedSessions, Offers};
 use super::redirect::Redirects;
+use super::silence::SilentTrunk;
 use super::{Outbound, Stage};
 use crate::call::media::{CallMedia, trace};
 use crate::call::session_timer::SessionRefresh;
@@ -116,10 +117,8 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         request_uri: contact.unwrap_or(uac.uri()),
     };
     let mut entry = record::outbound(&order.request, invite, flow);
-    let route = order.request.dial.route.as_mut();
-    let earlier = route
-        .and_then(|route| route.earlier.take())
-        .unwrap_or_default();
+    let is_repeated = order.request.repeats_invite();
+    let earlier = *order.request.earlier.take().unwrap_or_default();
     steps::add_attempts(&mut entry, earlier.attempts);
     steps::add_attempts(&mut entry, order.unresolved);
     let calls = cx.services.plane.calls();
@@ -144,6 +143,11 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         .map(|flow| flow.peer.ip().to_canonical());
     let outbound = Outbound {
         attempt,
+        search: None,
+        silent: None,
+        // An INVITE is repeated once at most, so that a call cannot circle.
+        can_change_gateway: order.requester.awaits_invite() && !is_repeated,
+        is_repeated,
         sequence: 0,
         is_arriving: earlier.invite.is_some(),
         request: order.request,
@@ -213,7 +217,7 @@ fn admit_targets(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<(), NotT
         .map_err(NotTaken::from)
 }
 
-/// Whether this gateway no longer hears the carrier of a call, and the gateway that does hear it can place the call.
+/// Whether this gateway no longer reaches the carrier of a call, and a gateway that does reach it can place the call.
 ///
 /// [`begin`] asks this only if a requester can turn to another gateway. For any other call, ask once before [`begin`],
 /// and ring a declined call as a branch.
@@ -222,11 +226,10 @@ pub(in crate::call) fn declines_call(
     targets: &[Flow],
     services: &Services,
 ) -> bool {
-    targets.iter().any(|flow| {
-        services
-            .replication
-            .declines_call(request, flow.peer.ip(), &services.outbound)
-    })
+    let chooser = services.outbound.trunk_chooser();
+    targets
+        .iter()
+        .any(|flow| chooser.declines_call(request, flow.peer.ip()))
 }
 
 /// Sends the requester of a declined call on to another gateway.
@@ -279,7 +282,7 @@ fn prepare(order: &mut CallOrder, cx: &CallContext<'_>) -> Result<Prepared, NotT
     let (session, offered, mut uac) =
         invite(request, referral, flow, local, sip_call_id.clone(), cx)?;
     if let Some(earlier) = earlier {
-        uac = uac.after_sequence(earlier.sequence);
+        uac = uac.after_sequence(earlier.sequence.saturating_sub(earlier.is_repeated.into()));
     }
     let replaced = referral
         .and_then(|referral| authority::replaced_call(&referral.refer_request, cx.services));
@@ -448,6 +451,7 @@ impl Outbound {
         if let Some(tone) = self.request.participant.dialtone {
             media.set_ringback(Toward::Room, Some(tone), services);
         }
+        self.silent = Some(Box::new(SilentTrunk::new(targets.clone(), now)));
         uac.place(Token::Call(slot).pack(), targets, endpoint, now);
         self.stage = Stage::Calling(uac);
         self.is_arriving = false;

@@ -14,14 +14,15 @@ use tandem_telemetry::instruments::{self, TrunkSeries};
 use tokio::sync::oneshot;
 use tracing::Span;
 
-use super::attempts::TrunkAttempt;
 use super::redirect::Redirects;
+use super::silence::SilentTrunk;
 use super::{Outbound, Stage, placing};
 use crate::call::node::LocalNode;
 use crate::call::{CallContext, LiveCall, Side, SipSession};
 use crate::command::CallCommand;
 use crate::command::orders::{FoundTrunk, NextTrunk, Requester, Successor};
-use crate::outbound::trunk_search::{Found, has_untried};
+use crate::outbound::silent_invite::SilentInvite;
+use crate::outbound::trunk_search::{Found, TrunkSearch, has_untried};
 use crate::record::{self, SentInvite};
 use crate::sip::headers;
 use crate::slot::Slot;
@@ -29,31 +30,58 @@ use crate::stats::count_failed_attempt;
 use crate::token::Token;
 use crate::toll;
 
+/// The deferred events of a call whose next trunk or gateway is being sought. Another gateway may have the call by then, so
+/// nothing that ends it is carried out before the result is known.
+pub(super) struct Search {
+    /// How the last trunk has failed.
+    outcome: AttemptOutcome,
+    /// Dropping it ends the search, unless the call is on its way to another gateway.
+    running: Option<oneshot::Sender<()>>,
+    /// Another participant has the call's identity now. It may be this call at its next gateway.
+    is_displaced: bool,
+    /// The reason for which the call's state machine has ended.
+    end: Option<ReasonCode>,
+}
+
 impl Outbound {
-    /// Begins to seek the next trunk; [`handle_found`] follows. `rest` is the call's request with the trunks that are
-    /// still untried. Returns `false` if there are none.
+    /// Begins to seek a gateway that repeats a `silent` INVITE, and else the next trunk; [`handle_found`] follows. `rest` is
+    /// the call's request with the trunks that are still untried. Returns `false` if there is nothing to seek.
     pub(super) fn seek_trunk(
         &mut self,
         rest: OutboundRequest,
         outcome: AttemptOutcome,
+        silent: Option<SilentInvite>,
         slot: Slot,
         node: LocalNode<'_>,
     ) -> bool {
-        let Some(attempt) = self.attempt.as_mut().filter(|_| has_untried(&rest)) else {
+        if silent.is_none() && !has_untried(&rest) {
             return false;
-        };
-        let (search, ended) = attempt.begin_search(outcome);
+        }
+        if let Some(attempt) = &mut self.attempt {
+            attempt.leave();
+        }
+        let (running, ended) = oneshot::channel();
+        self.search = Some(Search {
+            outcome,
+            running: Some(running),
+            is_displaced: false,
+            end: None,
+        });
+        let search = TrunkSearch::new(node.services, self.resolver.clone());
         let sender = node.command_sender.clone();
         let ringer = &node.services.ringer;
         let sequence = self.sequence;
         ringer.spawn_for_call(async move {
             let report = |next| CallCommand::NextTrunk(next).post(slot, &sender);
-            match search.next(rest, sequence, ended).await {
+            match search.next(rest, silent, sequence, ended).await {
                 None => report(NextTrunk::None),
                 Some(Found::Here(found)) => report(NextTrunk::Here(found)),
                 Some(Found::Elsewhere(mut passed)) => {
                     let (successor, handed_over) = oneshot::channel();
-                    report(NextTrunk::Elsewhere(Successor(successor)));
+                    report(NextTrunk::Elsewhere(Successor {
+                        sender: successor,
+                        is_repeated: passed.is_repeated,
+                    }));
                     let Ok((requester, end)) = handed_over.await else {
                         return passed.end(ReasonCode::Cancelled).await;
                     };
@@ -67,10 +95,21 @@ impl Outbound {
         true
     }
 
+    /// Counts the failure of the trunk that the call leaves.
+    fn count_left_trunk(&self) {
+        let reason = self
+            .failure
+            .as_ref()
+            .map_or(ReasonCode::TrunkFailed, |why| {
+                why.tls_cause().unwrap_or(why.reason)
+            });
+        count_failed_attempt(&self.request, reason);
+    }
+
     /// Whether a displacement must wait for the end of the search for the next trunk.
     pub(in crate::call) fn defer_displacement(&mut self) -> bool {
-        let attempt = self.attempt.as_mut();
-        attempt.is_some_and(TrunkAttempt::defer_displacement)
+        let search = self.search.as_mut();
+        search.map(|search| search.is_displaced = true).is_some()
     }
 
     /// Whether an output ends the call, and must wait for the end of the search for the next trunk.
@@ -78,28 +117,30 @@ impl Outbound {
         let (Output::Cancel(reason) | Output::Release(reason)) = *output else {
             return false;
         };
-        let attempt = self.attempt.as_mut();
-        attempt.is_some_and(|attempt| attempt.defer_end(reason))
+        let Some(search) = &mut self.search else {
+            return false;
+        };
+        search.running.take();
+        search.end = Some(reason);
+        true
     }
 }
 
 /// Gives the requester of a call to the task that has passed it on. Returns whether the call still waited for that.
-pub(in crate::call) fn let_go(side: &mut Side, Successor(successor): Successor) -> bool {
+pub(in crate::call) fn let_go(side: &mut Side, successor: Successor) -> bool {
     let Side::Outbound(outbound) = side else {
         return false;
     };
-    let Some((outcome, search)) = outbound
-        .attempt
-        .as_mut()
-        .and_then(TrunkAttempt::take_search)
-    else {
+    let Some(search) = outbound.search.take() else {
         return false;
     };
     let requester = std::mem::replace(&mut outbound.requester, Requester::none(Span::none()));
     // The task has ended if the node shuts down.
-    let _ = successor.send((requester, search.end));
-    count_failed_attempt(outbound.request.dial.trunk_id.as_ref());
-    count_failover(outcome);
+    let _ = successor.sender.send((requester, search.end));
+    if !successor.is_repeated {
+        outbound.count_left_trunk();
+        count_failover(search.outcome);
+    }
     true
 }
 
@@ -112,11 +153,7 @@ pub(crate) fn handle_found(
     let Side::Outbound(outbound) = &mut call.side else {
         return;
     };
-    let Some((outcome, search)) = outbound
-        .attempt
-        .as_mut()
-        .and_then(TrunkAttempt::take_search)
-    else {
+    let Some(search) = outbound.search.take() else {
         return;
     };
     if let Some(reason) = search.end {
@@ -136,7 +173,7 @@ pub(crate) fn handle_found(
         Ok(()) => {
             call.final_status = 0;
             call.trunk_call = call.side.trunk_series().map(TrunkSeries::begin_call);
-            count_failover(outcome);
+            count_failover(search.outcome);
             call.drive(cx);
         }
         Err(reason) => {
@@ -149,7 +186,7 @@ pub(crate) fn handle_found(
                 permit.give_back();
             }
             if let Side::Outbound(outbound) = &mut call.side
-                && !outbound.seek_trunk(request, outcome, call.slot, cx.node())
+                && !outbound.seek_trunk(request, search.outcome, None, call.slot, cx.node())
             {
                 call.feed(refusal, cx);
             }
@@ -208,6 +245,8 @@ fn send_invite(
         outbound.redirects = Redirects::new(uac.uri());
         let addresses = targets.iter().map(|flow| flow.peer.ip().to_canonical());
         outbound.addresses = addresses.collect();
+        outbound.is_repeated = false;
+        outbound.silent = Some(Box::new(SilentTrunk::new(targets.clone(), cx.now)));
         let mut uac = ForkingUac::new(uac.after_sequence(outbound.sequence), &[]);
         uac.place(Token::Call(call.slot).pack(), targets, cx.endpoint, cx.now);
         outbound.stage = Stage::Calling(Box::new(uac));
@@ -226,7 +265,7 @@ fn change_trunk(
     let Side::Outbound(outbound) = call.side else {
         return;
     };
-    count_failed_attempt(outbound.request.dial.trunk_id.as_ref());
+    outbound.count_left_trunk();
     let before = outbound.entry(call.id).attributes;
     outbound.request = request.clone();
     outbound.request.dial.drop_unused_numbers();

@@ -6,6 +6,7 @@
 use std::time::Instant;
 
 use tandem_call::Input;
+use tandem_dispatch::AttemptOutcome;
 use tandem_model::{Attributes, MediaEncryption, ReasonCode, StatusEvent, attribute};
 use tandem_outbound::CallFailed;
 use tandem_rtp_proto::sdp::NotAgreed;
@@ -136,6 +137,10 @@ impl Outbound {
         if why.reason == ReasonCode::TrunkFailed && dial.phones.is_some() {
             why.reason = ReasonCode::PhoneFailed;
         }
+        // The carrier has got the first INVITE too, so its responses to that one are lost.
+        if self.is_repeated && refused.status == 482 {
+            why.reason = ReasonCode::TrunkSilent;
+        }
         self.with_forwarding(why)
     }
 }
@@ -159,14 +164,24 @@ fn apply_refusal(
     });
     let mut why = outbound.failure_of(refused);
     why.custom_fields = custom_fields;
+    if let Some(cause) = why.tls_cause() {
+        cx.services.notice(call.id, cause);
+    }
     let attempt = outbound.attempt.as_mut();
     let failure =
         attempt.and_then(|one| one.handle_refusal(refused, &why, &outbound.request, cx.now));
     let input = Input::Refused(why.reason);
+    let silent = outbound.take_silent_invite(refused, cx.node());
     outbound.failure = Some(why);
     outbound.stage = Stage::Over;
-    if let Some(failure) = failure
-        && outbound.seek_trunk(outbound.request.clone(), failure, call.slot, cx.node())
+    if let Some(failure) = failure.or(silent.as_ref().map(|_| AttemptOutcome::Silent))
+        && outbound.seek_trunk(
+            outbound.request.clone(),
+            failure,
+            silent,
+            call.slot,
+            cx.node(),
+        )
     {
         early_media::abandon(outbound, call.media, call.peer.flow(), cx.services);
         return None;

@@ -307,6 +307,7 @@ pub(crate) fn place_with(
     let call = CallId::from_random(7);
     let request = OutboundRequest {
         call: call.clone(),
+        earlier: None,
         rule: None,
         dial: Dial {
             trunk_id: None,
