@@ -20,11 +20,12 @@ CALM_PACKETS = 6 * PROOF_PACKETS
 DESK_PASSWORD = "password-of-the-desk"
 
 
-def await_complaint(node, text):
-    def status():
-        return node.spawn(["status"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).communicate(timeout=DEADLINE_SECONDS)[0]
+def status_text(node):
+    return node.spawn(["status"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).communicate(timeout=DEADLINE_SECONDS)[0]
 
-    until(f"tandem status says {text!r}", lambda: text in status())
+
+def await_complaint(node, text):
+    until(f"tandem status says {text!r}", lambda: text in status_text(node))
 
 
 def expect_no_move(world):
