@@ -1,7 +1,7 @@
 use hickory_resolver::proto::rr::Name;
 use hickory_resolver::system_conf::read_system_conf;
 
-use crate::in_hosts_file;
+use crate::hosts_file::in_hosts_file;
 
 /// The most domains that are searched, as in resolv.conf(5).
 const MAX_DOMAINS: usize = 6;

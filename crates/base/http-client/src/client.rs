@@ -13,10 +13,11 @@ use futures::future::BoxFuture;
 use http::header::{HOST, LOCATION, RETRY_AFTER, SET_COOKIE};
 use http::{Request, Response, StatusCode, Uri};
 use rustls::ClientConfig;
+use tandem_dns::last_silence;
 use tandem_tasks::lock;
 
 use crate::chosen_by::ChosenBy;
-use crate::connection::{BodyLimit, Connection, Server};
+use crate::connection::{BodyLimit, Connection, Server, Upgrade};
 use crate::{Networks, RequestError, Transport};
 
 /// How long an unused connection stays open.
@@ -160,6 +161,25 @@ impl HttpClient {
         })
     }
 
+    /// Asks a server of the operator to switch protocols (RFC 9110 §7.8), on a new connection.
+    ///
+    /// # Errors
+    /// [`RequestError`].
+    pub fn upgrade(
+        &self,
+        mut request: Request<Bytes>,
+        max_body: usize,
+    ) -> BoxFuture<'_, Result<Upgrade, RequestError>> {
+        Box::pin(async move {
+            let server = Server::of(request.uri(), ChosenBy::Operator)?;
+            to_origin_form(&mut request)?;
+            let connection = Connection::open(server, &self.networks, &self.tls).await?;
+            connection
+                .upgrade(request, &mut |len| len <= max_body)
+                .await
+        })
+    }
+
     /// Closes the connections that have been unused for 30 s. The owner calls this regularly.
     pub fn close_idle(&self, now: Instant) {
         self.idle()
@@ -176,7 +196,7 @@ impl HttpClient {
         Box::pin(async move {
             let server = Server::of(request.uri(), chosen_by)?;
             to_origin_form(&mut request)?;
-            // The server may have closed an idle connection, so a failure there does not count.
+            // An idle connection may have been closed, or its host lost, so a failure there does not count.
             if let Some(mut idle) = self.take_idle(&server)
                 && let Ok(response) = idle.send(request.clone(), may_hold).await
             {
@@ -193,8 +213,14 @@ impl HttpClient {
     fn take_idle(&self, server: &Server) -> Option<Connection> {
         let mut idle = self.idle();
         // The connection that was used last is the least likely to have been closed by its server.
-        let position = idle.iter().rposition(|(one, _)| one.server() == server)?;
-        idle.remove(position).map(|(connection, _)| connection)
+        while let Some(position) = idle.iter().rposition(|(one, _)| one.server() == server) {
+            let (connection, used_at) = idle.remove(position)?;
+            // Otherwise each idle connection to a silent server would cost another request.
+            if last_silence(connection.address()).is_none_or(|silent_at| silent_at < used_at) {
+                return Some(connection);
+            }
+        }
+        None
     }
 
     fn keep(&self, connection: Connection) {

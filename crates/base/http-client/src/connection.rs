@@ -1,37 +1,40 @@
 //! A connection to one server.
 
 use std::io;
+use std::net::SocketAddr;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::TryFutureExt as _;
 use http::uri::Scheme;
-use http::{Request, Response, Uri};
+use http::{Request, Response, StatusCode, Uri};
 use http_body_util::{BodyExt as _, Full};
 use hyper::body::Incoming;
 use hyper::client::conn::http1;
+use hyper::upgrade::Upgraded;
 use hyper_util::rt::TokioIo;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use socket2::SockRef;
-use tandem_dns::lookup_host;
+use tandem_dns::{Connected, ResponseWait, lookup_host};
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use url::Host;
 
 use crate::error::Unresolved;
+use crate::socket::{Socket, SocketOptions, WatchedStream};
 use crate::{ChosenBy, Networks, RequestError};
 
 /// Says whether a body may reach this length in bytes.
 pub type BodyLimit<'a> = &'a mut (dyn FnMut(usize) -> bool + Send);
 
-/// Maximum number of addresses to try for one name.
-const MAX_ADDRESSES: usize = 4;
-/// How long one address may take to accept a connection.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a host may take to acknowledge a request on a reused connection, besides two round trips. It allows for a delayed
+/// ACK and one lost packet, and leaves a routing callback the time for another connection.
+const REUSE_ACK_TIMEOUT: Duration = Duration::from_millis(500);
 const HTTP_PORT: u16 = 80;
 const HTTPS_PORT: u16 = 443;
 
@@ -43,6 +46,14 @@ impl<T: AsyncRead + AsyncWrite + Unpin + Send + Sync> Transport for T {}
 /// An extension of the responses that have come from the public network.
 #[derive(Clone, Copy, Debug)]
 pub struct PublicServer;
+
+/// The outcome of a request to switch protocols.
+pub enum Upgrade {
+    /// The server has responded with 101.
+    Accepted(TokioIo<Upgraded>),
+    /// Any other response. Its body is empty if it was too long.
+    Declined(Response<Bytes>),
+}
 
 /// The other end of a connection. Requests for equal servers may share one.
 #[derive(PartialEq, Eq)]
@@ -70,6 +81,10 @@ impl Server {
         })
     }
 
+    pub(crate) fn port(&self) -> u16 {
+        self.port
+    }
+
     /// Connects, and does the handshake of TLS if the scheme has it. See [`HttpClient::connect`](crate::HttpClient::connect).
     pub(crate) async fn open(
         &self,
@@ -77,34 +92,46 @@ impl Server {
         tls: &Arc<ClientConfig>,
         ack_timeout: Option<Duration>,
     ) -> Result<Box<dyn Transport>, RequestError> {
-        let stream = self.connect(networks).await?;
-        if ack_timeout.is_some() {
-            SockRef::from(&stream).set_tcp_user_timeout(ack_timeout)?;
-        }
-        self.secure(stream, tls).await
+        let addresses = self.allowed_addresses(networks).await?;
+        let handshake = |connected: Connected| async move {
+            SockRef::from(&connected.stream).set_tcp_user_timeout(ack_timeout)?;
+            Ok((self.secure(connected.stream, tls).await?, connected.server))
+        };
+        let (stream, address) = tandem_dns::connect(addresses, handshake).await?;
+        Ok(Box::new(WatchedStream::new(stream, address)))
     }
 
     async fn secure(
         &self,
-        stream: TcpStream,
+        stream: impl Transport + 'static,
         tls: &Arc<ClientConfig>,
-    ) -> Result<Box<dyn Transport>, RequestError> {
+    ) -> io::Result<Box<dyn Transport>> {
         if !self.is_secure {
             return Ok(Box::new(stream));
         }
         let name = ServerName::try_from(self.host.clone())
             .map_err(|error| io::Error::new(io::ErrorKind::InvalidInput, error))?;
         let connector = TlsConnector::from(Arc::clone(tls));
+        // Boxed first, so that TLS is compiled for only one type of stream.
+        let stream: Box<dyn Transport> = Box::new(stream);
         Ok(Box::new(connector.connect(name, stream).await?))
     }
 
-    /// Connects to an address that was checked. A second DNS look-up could return an address that is not allowed.
-    async fn connect(&self, networks: &Networks) -> Result<TcpStream, RequestError> {
-        let mut addresses = lookup_host(&self.host)
+    pub(crate) async fn addresses(&self) -> io::Result<Vec<SocketAddr>> {
+        let found = lookup_host(&self.host)
             .await
             .map_err(|error| io::Error::other(Unresolved(error)))?;
+        Ok(found.into_iter().map(|ip| (ip, self.port).into()).collect())
+    }
+
+    /// Connect to exactly these. A second DNS look-up could return an address that is not allowed.
+    async fn allowed_addresses(
+        &self,
+        networks: &Networks,
+    ) -> Result<Vec<SocketAddr>, RequestError> {
+        let mut addresses = self.addresses().await?;
         if self.chosen_by == ChosenBy::ApiClient {
-            addresses.retain(|address| networks.allows(*address));
+            addresses.retain(|address| networks.allows(address.ip()));
             if addresses.is_empty() {
                 tracing::debug!(
                     "an HTTP request is not sent: its server is in a forbidden network"
@@ -112,25 +139,23 @@ impl Server {
                 return Err(RequestError::Forbidden);
             }
         }
-        let mut fault = io::Error::from(io::ErrorKind::NotFound);
-        for address in addresses.into_iter().take(MAX_ADDRESSES) {
-            match timeout(CONNECT_TIMEOUT, TcpStream::connect((address, self.port))).await {
-                Ok(Ok(stream)) => {
-                    stream.set_nodelay(true)?;
-                    return Ok(stream);
-                }
-                Ok(Err(error)) => fault = error,
-                Err(elapsed) => fault = elapsed.into(),
-            }
-        }
-        Err(fault.into())
+        Ok(addresses)
     }
+}
+
+/// The TCP connection under a [`Connection`].
+struct Link {
+    address: SocketAddr,
+    round_trip: Duration,
+    options: SocketOptions,
 }
 
 /// An open connection, which later requests reuse.
 pub(crate) struct Connection {
     server: Server,
+    link: Link,
     is_public: bool,
+    is_used: bool,
     requests: http1::SendRequest<Full<Bytes>>,
     /// The task that does the connection's I/O. Aborted on drop.
     task: JoinSet<()>,
@@ -142,21 +167,35 @@ impl Connection {
         networks: &Networks,
         tls: &Arc<ClientConfig>,
     ) -> Result<Self, RequestError> {
-        let stream = server.connect(networks).await?;
-        let is_public = networks.is_public(stream.peer_addr()?.ip());
-        let stream = server.secure(stream, tls).await?;
+        let addresses = server.allowed_addresses(networks).await?;
+        let handshake = |connected: Connected| {
+            let (socket, options) = Socket::new(connected.stream);
+            let link = Link {
+                address: connected.server,
+                round_trip: connected.round_trip,
+                options,
+            };
+            server.secure(socket, tls).map_ok(|stream| (stream, link))
+        };
+        let (stream, link) = tandem_dns::connect(addresses, handshake).await?;
         let (requests, connection) = http1::handshake(TokioIo::new(stream)).await?;
         let mut task = JoinSet::new();
         task.spawn(async move {
             // The pending request returns the error.
-            let _ = connection.await;
+            let _ = connection.with_upgrades().await;
         });
         Ok(Self {
             server,
-            is_public,
+            is_public: networks.is_public(link.address.ip()),
+            link,
+            is_used: false,
             requests,
             task,
         })
+    }
+
+    pub(crate) fn address(&self) -> SocketAddr {
+        self.link.address
     }
 
     pub(crate) fn server(&self) -> &Server {
@@ -170,9 +209,7 @@ impl Connection {
         request: Request<Bytes>,
         may_hold: BodyLimit<'_>,
     ) -> Result<Response<Option<Bytes>>, RequestError> {
-        self.requests.ready().await?;
-        let response = self.requests.send_request(request.map(Full::new)).await?;
-        let (mut head, body) = response.into_parts();
+        let (mut head, body) = self.response(request).await?.into_parts();
         if self.is_public {
             head.extensions.insert(PublicServer);
         }
@@ -182,6 +219,59 @@ impl Connection {
             self.task.abort_all();
         }
         Ok(Response::from_parts(head, body))
+    }
+
+    pub(crate) async fn upgrade(
+        mut self,
+        request: Request<Bytes>,
+        may_hold: BodyLimit<'_>,
+    ) -> Result<Upgrade, RequestError> {
+        let response = self.response(request).await?;
+        if response.status() == StatusCode::SWITCHING_PROTOCOLS {
+            let stream = hyper::upgrade::on(response).await?;
+            return Ok(Upgrade::Accepted(TokioIo::new(stream)));
+        }
+        let (head, body) = response.into_parts();
+        let body = read_body(body, may_hold).await.unwrap_or_default();
+        Ok(Upgrade::Declined(Response::from_parts(head, body)))
+    }
+
+    async fn response(
+        &mut self,
+        request: Request<Bytes>,
+    ) -> Result<Response<Incoming>, RequestError> {
+        let mut wait = ResponseWait::new(self.link.address);
+        self.requests.ready().await?;
+        let requests = &mut self.requests;
+        let response = async { requests.send_request(request.map(Full::new)).await };
+        let response = if std::mem::replace(&mut self.is_used, true) {
+            self.link.while_acknowledged(response).await?
+        } else {
+            response.await?
+        };
+        wait.end();
+        Ok(response)
+    }
+}
+
+impl Link {
+    /// Fails soon if the server's host, or the path to it, was lost while the connection was idle. A slow application is
+    /// not affected, because its kernel acknowledges the request.
+    async fn while_acknowledged<T>(
+        &self,
+        response: impl Future<Output = hyper::Result<T>>,
+    ) -> Result<T, RequestError> {
+        let limit = REUSE_ACK_TIMEOUT + 2 * self.round_trip;
+        self.options.set_ack_timeout(Some(limit))?;
+        let mut response = pin!(response);
+        // The kernel counts from its first retransmission, so a dead connection may take longer than `limit` to fail.
+        let early = timeout(3 * limit, &mut response).await;
+        // A long upload must survive a lossy moment. If the connection has ended, the response tells how.
+        let _ = self.options.set_ack_timeout(None);
+        match early {
+            Ok(response) => Ok(response?),
+            Err(_) => Ok(response.await?),
+        }
     }
 }
 

@@ -6,16 +6,21 @@
 mod chosen_by;
 mod client;
 mod connection;
+mod connector;
 mod error;
 mod networks;
+mod socket;
 
 pub use chosen_by::ChosenBy;
 pub use client::HttpClient;
 pub use connection::BodyLimit;
 pub use connection::PublicServer;
 pub use connection::Transport;
+pub use connection::Upgrade;
+pub use connector::OperatorConnector;
 pub use error::RequestError;
 pub use networks::Networks;
+pub use socket::WatchedStream;
 
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,6 @@
 //! Requests to a server on the loopback.
 
+use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
@@ -8,11 +9,13 @@ use bytes::Bytes;
 use http::Request;
 use rustls::crypto::ring;
 use rustls::{ClientConfig, RootCertStore};
-use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
+use socket2::{SockFilter, SockRef};
+use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
 
-use crate::{ChosenBy, HttpClient, Networks, RequestError};
+use crate::{ChosenBy, HttpClient, Networks, RequestError, Upgrade};
 
 const BODY: &str = "text of an inner service";
 /// Ways to write 127.0.0.1.
@@ -149,4 +152,102 @@ async fn connection_is_reused_until_it_is_idle() {
         sent.await.expect("a response");
         assert_eq!(server.connections(), connections);
     }
+}
+
+const PATIENT: Duration = Duration::from_secs(20);
+
+/// A server whose every step the test takes itself.
+struct ManualServer(TcpListener);
+
+impl ManualServer {
+    async fn start() -> Self {
+        Self(TcpListener::bind("127.0.0.1:0").await.expect("a port"))
+    }
+
+    fn request(&self) -> Request<Bytes> {
+        let url = format!("http://{}/", self.0.local_addr().expect("an address"));
+        Request::post(url).body(Bytes::new()).expect("a request")
+    }
+
+    /// Sends a request, which must come on a new connection. Returns the server's end of that.
+    async fn serve_new_connection(&self, client: &HttpClient) -> TcpStream {
+        let serve = async {
+            let (mut stream, _) = self.0.accept().await?;
+            respond(&mut stream, Duration::ZERO).await?;
+            Ok(stream)
+        };
+        let sent = client.send(self.request(), ChosenBy::Operator);
+        let both = timeout(PATIENT, async { tokio::try_join!(sent, serve) }).await;
+        both.expect("a new connection").expect("a response").1
+    }
+}
+
+async fn read_head(stream: &mut TcpStream) -> io::Result<()> {
+    let mut head = Vec::new();
+    while !head.ends_with(b"\r\n\r\n") {
+        head.push(stream.read_u8().await?);
+    }
+    Ok(())
+}
+
+async fn respond(stream: &mut TcpStream, delay: Duration) -> io::Result<()> {
+    read_head(stream).await?;
+    sleep(delay).await;
+    stream.write_all(b"HTTP/1.1 204 x\r\n\r\n").await
+}
+
+#[tokio::test]
+async fn request_on_lost_connection_is_sent_again() {
+    let server = ManualServer::start().await;
+    let client = client(&[]);
+    let lost = server.serve_new_connection(&client).await;
+    // `ret #0` in BPF: the kernel drops each packet, and so acknowledges none.
+    let drop_all = [SockFilter::new(0x06, 0, 0, 0)];
+    SockRef::from(&lost)
+        .attach_filter(&drop_all)
+        .expect("a filter");
+    server.serve_new_connection(&client).await;
+}
+
+#[tokio::test]
+async fn slow_application_gets_a_request_once() {
+    let server = ManualServer::start().await;
+    let client = client(&[]);
+    let mut stream = server.serve_new_connection(&client).await;
+    let sent = client.send(server.request(), ChosenBy::Operator);
+    let slow = respond(&mut stream, Duration::from_secs(2));
+    tokio::select! {
+        (sent, _) = async { tokio::join!(sent, slow) } => assert_eq!(sent.expect("a response"), 204),
+        _ = server.0.accept() => panic!("the request is repeated"),
+    }
+}
+
+#[tokio::test]
+async fn unanswered_request_ends_all_idle_connections_to_its_server() {
+    let server = ManualServer::start().await;
+    let client = client(&[]);
+    let _frozen = tokio::join!(
+        server.serve_new_connection(&client),
+        server.serve_new_connection(&client)
+    );
+    let sent = client.send(server.request(), ChosenBy::Operator);
+    assert!(timeout(Duration::from_millis(300), sent).await.is_err());
+    server.serve_new_connection(&client).await;
+}
+
+#[tokio::test]
+async fn upgrade_keeps_the_bytes_after_the_response() {
+    let server = ManualServer::start().await;
+    let serve = async {
+        let (mut stream, _) = server.0.accept().await?;
+        read_head(&mut stream).await?;
+        let response = b"HTTP/1.1 101 x\r\nConnection: Upgrade\r\nUpgrade: test\r\n\r\n!";
+        Ok(stream.write_all(response).await?)
+    };
+    let client = client(&[]);
+    let both = tokio::try_join!(client.upgrade(server.request(), 0), serve);
+    let (Upgrade::Accepted(mut stream), ()) = both.expect("a response") else {
+        panic!("no upgrade");
+    };
+    assert_eq!(stream.read_u8().await.expect("a byte"), b'!');
 }

@@ -19,6 +19,7 @@ mod icmp;
 mod inbox;
 mod listener;
 mod local;
+mod locator;
 mod names;
 mod overload;
 mod peer_projects;

@@ -5,25 +5,20 @@ use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use hickory_resolver::TokioResolver;
-use hickory_resolver::proto::rr::{Name, RData, RecordType};
-use tandem_dns::SearchList;
+use tandem_dns::{DnsClient, SOFT_TIMEOUT, SearchList};
 use tandem_model::ProjectId;
 use tandem_pools::{Pool, PoolKind};
-use tandem_sip_proto::locate::{Answers, Destination, Located, Naptr, Question, Srv, Target};
+use tandem_sip_proto::locate::{Answers, Destination, Located, Target};
 use tandem_sip_proto::{Flow, RefusedNetworks};
 use tandem_tasks::lock;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use crate::Locals;
+use crate::locator::{Locator, first_targets};
 
 /// The most look-ups at the same time. Further ones fail with [`LookupError::Busy`].
 const LOOKUPS_BOUND: usize = 1024;
-/// The most rounds of queries for one destination: NAPTR, SRV, addresses, and one in reserve.
-const MAX_ROUNDS: usize = 4;
-/// The most queries for one full name: a foreign name server chooses how many names its answers have.
-const MAX_QUESTIONS: usize = 48;
 
 /// Configuration of the [`Resolver`].
 #[derive(Clone, Debug)]
@@ -34,6 +29,8 @@ pub struct ResolverConfig {
     pub search_list: SearchList,
     /// The time limit for one query; 1 s by default. Each query is sent twice.
     pub timeout: Duration,
+    /// How long a query may delay a look-up that has targets without it; 400 ms by default.
+    pub soft_timeout: Duration,
     /// The time limit for a destination; 4 s by default.
     pub total_timeout: Duration,
     /// Networks that are never called, such as this node's internal ones; empty by default. Unspecified addresses
@@ -47,6 +44,7 @@ impl Default for ResolverConfig {
             name_servers: Vec::new(),
             search_list: SearchList::default(),
             timeout: Duration::from_secs(1),
+            soft_timeout: SOFT_TIMEOUT,
             total_timeout: Duration::from_secs(4),
             refused: RefusedNetworks::default(),
         }
@@ -144,7 +142,7 @@ impl Resolver {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()?;
-        let dns = tandem_dns::resolver(&config.name_servers, config.timeout)?;
+        let dns = DnsClient::new(&config.name_servers, config.timeout, config.soft_timeout)?;
         let (sender, receiver) = mpsc::channel(LOOKUPS_BOUND);
         let stop = Arc::new(tokio::sync::Notify::new());
         let search = Arc::new(Search {
@@ -292,7 +290,7 @@ async fn serve(
 
 /// The DNS client and settings that all look-ups share.
 struct Search {
-    dns: TokioResolver,
+    dns: DnsClient,
     config: ResolverConfig,
     locals: Locals,
 }
@@ -304,9 +302,28 @@ impl Search {
         destination: &Destination,
         options: FlowOptions,
     ) -> LookupResult {
-        let targets = tokio::time::timeout(self.config.total_timeout, self.targets(destination))
-            .await
-            .map_err(|_| LookupError::Unanswered)??;
+        let abilities = self.locals.abilities();
+        let locators = self
+            .config
+            .search_list
+            .candidates(&destination.host)
+            .into_iter()
+            .map(|host| {
+                Locator::new(
+                    &self.dns,
+                    &abilities,
+                    Destination {
+                        host,
+                        ..*destination
+                    },
+                )
+            })
+            .collect();
+        let targets = first_targets(locators, self.config.soft_timeout);
+        let Ok(Some(targets)) = tokio::time::timeout(self.config.total_timeout, targets).await
+        else {
+            return Err(LookupError::Unanswered);
+        };
         self.flows(project, destination, &targets, options)
     }
 
@@ -367,139 +384,5 @@ impl Search {
         } else {
             Ok(flows.into_iter().filter(|flow| !is_own(flow)).collect())
         }
-    }
-
-    /// The targets of the first full name that has any. Each name gets the whole procedure of RFC 3263, so that the records
-    /// of two search domains never mix.
-    async fn targets(&self, destination: &Destination) -> Result<Vec<Target>, LookupError> {
-        let mut outcome = Ok(Vec::new());
-        for host in self.config.search_list.candidates(&destination.host) {
-            let candidate = Destination {
-                host,
-                ..*destination
-            };
-            match self.locate(&candidate).await {
-                Ok(targets) if targets.is_empty() => {}
-                Ok(targets) => return Ok(targets),
-                // Some name servers answer an unknown top-level domain with an error.
-                Err(error) => outcome = Err(error),
-            }
-        }
-        outcome
-    }
-
-    async fn locate(&self, destination: &Destination) -> Result<Vec<Target>, LookupError> {
-        let abilities = self.locals.abilities();
-        let mut answers = Answers::default();
-        let mut question_count = 0;
-        let random = rand::random();
-        for _ in 0..MAX_ROUNDS {
-            let questions = match destination.locate(&abilities, &answers, random) {
-                Located::Found(targets) => return Ok(targets),
-                Located::Ask(questions) => questions,
-            };
-            question_count += questions.len();
-            if question_count > MAX_QUESTIONS {
-                return Err(LookupError::NoAddress);
-            }
-            let all = questions.into_iter().map(|question| self.ask(question));
-            for answer in futures::future::join_all(all).await {
-                let (question, records) = answer?;
-                add(&mut answers, question, records);
-            }
-        }
-        Err(LookupError::NoAddress)
-    }
-
-    async fn ask(&self, question: Question) -> Result<(Question, Vec<RData>), LookupError> {
-        let records = match &question {
-            Question::Naptr(name) => self.records(name, RecordType::NAPTR).await?,
-            Question::Srv(name) => self.records(name, RecordType::SRV).await?,
-            Question::Addresses(name) => self.addresses(name).await?,
-        };
-        Ok((question, records))
-    }
-
-    async fn addresses(&self, name: &str) -> Result<Vec<RData>, LookupError> {
-        let abilities = self.locals.abilities();
-        let mut records = Vec::new();
-        for (kind, is_wanted) in [
-            (RecordType::A, abilities.has_v4),
-            (RecordType::AAAA, abilities.has_v6),
-        ] {
-            if is_wanted {
-                records.extend(self.records(name, kind).await?);
-            }
-        }
-        Ok(records)
-    }
-
-    async fn records(&self, name: &str, kind: RecordType) -> Result<Vec<RData>, LookupError> {
-        // An invalid name has no records.
-        let Ok(mut name) = Name::from_utf8(name) else {
-            return Ok(Vec::new());
-        };
-        name.set_fqdn(true);
-        match tandem_dns::lookup_records(&self.dns, name, kind).await {
-            Ok(found) => Ok(found
-                .answers()
-                .iter()
-                .map(|record| record.data.clone())
-                .collect()),
-            Err(error) if error.is_no_records_found() => Ok(Vec::new()),
-            Err(_) => Err(LookupError::Unanswered),
-        }
-    }
-}
-
-fn add(answers: &mut Answers, question: Question, records: Vec<RData>) {
-    match question {
-        Question::Naptr(name) => {
-            let records = records.into_iter().filter_map(naptr).collect();
-            answers.naptr.insert(name, records);
-        }
-        Question::Srv(name) => {
-            let records = records.into_iter().filter_map(srv).collect();
-            answers.srv.insert(name, records);
-        }
-        Question::Addresses(name) => {
-            let ips = records.iter().filter_map(RData::ip_addr).collect();
-            answers.addresses.insert(name, ips);
-        }
-    }
-}
-
-fn naptr(record: RData) -> Option<Naptr> {
-    let RData::NAPTR(record) = record else {
-        return None;
-    };
-    let replacement = plain(&record.replacement);
-    let is_srv = record.flags.eq_ignore_ascii_case(b"s") && record.regexp.is_empty();
-    is_srv.then(|| Naptr {
-        order: record.order,
-        preference: record.preference,
-        service: String::from_utf8_lossy(&record.services).into_owned(),
-        replacement,
-    })
-}
-
-fn srv(record: RData) -> Option<Srv> {
-    let RData::SRV(record) = record else {
-        return None;
-    };
-    Some(Srv {
-        priority: record.priority,
-        weight: record.weight,
-        port: record.port,
-        target: plain(&record.target),
-    })
-}
-
-/// A name without the final dot; the root stays `.`.
-fn plain(name: &Name) -> String {
-    let text = name.to_lowercase().to_utf8();
-    match text.strip_suffix('.') {
-        Some(rest) if !rest.is_empty() => rest.to_owned(),
-        Some(_) | None => text,
     }
 }

@@ -5,12 +5,15 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use hickory_resolver::proto::rr::{RData, RecordType};
+use tandem_dns::{Answer, DnsClient};
 use tandem_wire::admin::DiagnoseResponse;
 
 use super::ports::{Target, addresses_of};
 use super::report::Check;
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
+/// With all repetitions of the query.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(4);
 const SERVICES: [(&str, &str); 3] = [
     ("_sip._udp", "UDP"),
     ("_sip._tcp", "TCP"),
@@ -86,16 +89,15 @@ fn check_services(domain: &str, target: &Target<'_>) -> io::Result<Vec<Check>> {
 }
 
 async fn servers(name: &str) -> io::Result<Vec<(String, u16)>> {
-    let resolver = tandem_dns::resolver(&[], QUERY_TIMEOUT)?;
+    let dns = DnsClient::new(&[], QUERY_TIMEOUT, LOOKUP_TIMEOUT)?;
     let name = name.parse().map_err(io::Error::other)?;
-    let found = match tandem_dns::lookup_records(&resolver, name, RecordType::SRV).await {
-        Err(error) if error.is_no_records_found() => return Ok(Vec::new()),
-        outcome => outcome.map_err(io::Error::other)?,
+    let Answer::Records(records) = dns.ask(name, RecordType::SRV).await else {
+        return Err(io::Error::other("the name servers fail or do not answer"));
     };
     let mut servers = Vec::new();
-    for record in found.answers() {
+    for record in records {
         // The root as a target means that the service is not offered (RFC 2782).
-        if let RData::SRV(server) = &record.data
+        if let RData::SRV(server) = record
             && !server.target.is_root()
         {
             servers.push((

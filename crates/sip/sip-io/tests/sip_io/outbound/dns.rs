@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use hickory_resolver::proto::op::{Message, MessageType, OpCode};
+use hickory_resolver::proto::op::{Message, MessageType, OpCode, ResponseCode};
 use hickory_resolver::proto::rr::rdata::{A, NAPTR, SRV};
 use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
 
@@ -49,14 +49,41 @@ fn records(host: &str, kind: RecordType) -> Vec<RData> {
         ("_sip._tcp.two.test.", RecordType::SRV) => vec![srv(1, 5073, "a.two.test")],
         ("a.two.test." | "plain.test.", RecordType::A) => vec![address(2)],
         ("b.two.test.", RecordType::A) => vec![address(3)],
+        // The questions that `has_fault` names fail for these.
+        (_, RecordType::SRV) if host.starts_with("_sip._udp.backup.") => {
+            let backup = host.replace("_sip._udp.backup", "host");
+            vec![srv(1, 5071, "a.two.test"), srv(2, 5072, &backup)]
+        }
+        (_, RecordType::SRV) if host.starts_with("_sip._udp.main.") => {
+            let main = host.replace("_sip._udp.main", "host");
+            vec![srv(1, 5071, &main), srv(2, 5072, "b.two.test")]
+        }
+        (_, RecordType::SRV) if host.starts_with("_sip._tcp.udp.") => {
+            vec![srv(1, 5073, "a.two.test")]
+        }
+        (_, RecordType::A) if host.starts_with("naptr.") || host.starts_with("aaaa.") => {
+            vec![address(2)]
+        }
+        ("_sip._udp.brief.test.", RecordType::SRV) => vec![srv(1, 5071, "a.brief.test")],
+        ("a.brief.test.", RecordType::A) => vec![address(4)],
         ("inner.test.", RecordType::A) => vec![RData::A(A(Ipv4Addr::new(10, 0, 0, 1)))],
         _ => Vec::new(),
     }
 }
 
+/// The first label of a name says which question fails. The second says how: `silent` or `servfail`.
+fn has_fault(host: &str, kind: RecordType) -> bool {
+    host.starts_with("host.")
+        || host.starts_with("_sip._udp.udp.")
+        || (host.starts_with("naptr.") && kind == RecordType::NAPTR)
+        || (host.starts_with("aaaa.") && kind == RecordType::AAAA)
+}
+
 pub(crate) struct NameServer {
     pub(crate) address: SocketAddr,
     pub(crate) asked: Arc<AtomicUsize>,
+    /// While this is set, no query is answered.
+    pub(crate) is_down: Arc<AtomicBool>,
     stop: Arc<AtomicBool>,
     thread: JoinHandle<()>,
 }
@@ -69,6 +96,8 @@ impl NameServer {
         let address = socket.local_addr().expect("an address");
         let asked = Arc::new(AtomicUsize::new(0));
         let stop = Arc::new(AtomicBool::new(false));
+        let is_down = Arc::new(AtomicBool::new(false));
+        let down = Arc::clone(&is_down);
         let count = Arc::clone(&asked);
         let stopped = Arc::clone(&stop);
         let thread = std::thread::spawn(move || {
@@ -76,14 +105,18 @@ impl NameServer {
             while !stopped.load(Ordering::Acquire) {
                 if let Ok((length, from)) = socket.recv_from(&mut buffer) {
                     count.fetch_add(1, Ordering::AcqRel);
-                    let answer = respond(&buffer[..length]);
-                    socket.send_to(&answer, from).expect("sent");
+                    if !down.load(Ordering::Acquire)
+                        && let Some(answer) = respond(&buffer[..length])
+                    {
+                        socket.send_to(&answer, from).expect("sent");
+                    }
                 }
             }
         });
         Self {
             address,
             asked,
+            is_down,
             stop,
             thread,
         }
@@ -95,14 +128,21 @@ impl NameServer {
     }
 }
 
-fn respond(octets: &[u8]) -> Vec<u8> {
+fn respond(octets: &[u8]) -> Option<Vec<u8>> {
     let asked = Message::from_vec(octets).expect("a question");
     let mut answer = Message::new(asked.metadata.id, MessageType::Response, OpCode::Query);
     let query = asked.queries[0].clone();
     let host = query.name().to_lowercase().to_utf8();
-    for data in records(&host, query.query_type()) {
-        answer.add_answer(Record::from_rdata(query.name().clone(), 300, data));
+    if !has_fault(&host, query.query_type()) {
+        let ttl = if host.contains("brief.") { 0 } else { 300 };
+        for data in records(&host, query.query_type()) {
+            answer.add_answer(Record::from_rdata(query.name().clone(), ttl, data));
+        }
+    } else if host.contains(".silent.") {
+        return None;
+    } else {
+        answer.metadata.response_code = ResponseCode::ServFail;
     }
     answer.add_query(query);
-    answer.to_vec().expect("written")
+    Some(answer.to_vec().expect("written"))
 }

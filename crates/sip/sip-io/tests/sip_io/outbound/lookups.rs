@@ -50,6 +50,7 @@ fn target_order_and_cache() {
         name_servers: vec![server.address],
         // Avoids retries on a busy machine, because the test counts queries.
         timeout: TIMEOUT,
+        soft_timeout: TIMEOUT,
         total_timeout: TIMEOUT,
         refused: ["10.0.0.0/8".parse().expect("a range")]
             .into_iter()
@@ -95,6 +96,7 @@ fn short_names_follow_the_search_domains() {
         name_servers: vec![server.address],
         search_list: SearchList::new(["empty.test", "test"].map(str::to_owned), 5),
         timeout: TIMEOUT,
+        soft_timeout: TIMEOUT,
         total_timeout: TIMEOUT,
         ..ResolverConfig::default()
     };
@@ -182,6 +184,62 @@ fn silent_name_server() {
     let found = look_up(&resolver, "sip:two.test");
     assert_eq!(found, Err(LookupError::Unanswered));
     owner.shutdown();
+}
+
+/// A look-up that waited for a silent query would outlast the test.
+fn impatient(server: &NameServer) -> ResolverConfig {
+    ResolverConfig {
+        name_servers: vec![server.address],
+        timeout: 2 * TIMEOUT,
+        soft_timeout: Duration::from_millis(50),
+        total_timeout: 2 * TIMEOUT,
+        ..ResolverConfig::default()
+    }
+}
+
+#[test]
+fn failed_question_counts_as_empty_while_a_target_remains() {
+    let server = NameServer::start();
+    let listeners = [
+        listener(Transport::Udp, Ipv4Addr::LOCALHOST),
+        listener(Transport::Tcp, Ipv4Addr::LOCALHOST),
+        listener(Transport::Udp, Ipv6Addr::LOCALHOST),
+    ];
+    let locals = Locals::new(&listeners, Advertised::default());
+    let (resolver, owner) = Resolver::start(impatient(&server), locals).expect("started");
+    for fault in ["servfail", "silent"] {
+        for (question, target) in [
+            ("backup", "UDP 127.0.0.2:5071"),
+            ("main", "UDP 127.0.0.3:5072"),
+            ("udp", "TCP 127.0.0.2:5073"),
+            ("naptr", "UDP 127.0.0.2:5060"),
+            ("aaaa", "UDP 127.0.0.2:5060"),
+        ] {
+            let uri = format!("sip:{question}.{fault}.test");
+            assert_eq!(targets(look_up(&resolver, &uri)), [target], "{uri}");
+        }
+    }
+    let found = look_up(&resolver, "sip:host.servfail.test");
+    assert_eq!(found, Err(LookupError::Unanswered));
+    owner.shutdown();
+    server.end();
+}
+
+#[test]
+fn last_good_targets_outlast_an_outage() {
+    let server = NameServer::start();
+    let config = ResolverConfig {
+        search_list: SearchList::new(["empty.test", "test"].map(str::to_owned), 5),
+        ..impatient(&server)
+    };
+    let (resolver, owner) = Resolver::start(config, locals()).expect("started");
+    for is_down in [false, true, true] {
+        server.is_down.store(is_down, Ordering::Release);
+        let found = look_up(&resolver, "sip:brief");
+        assert_eq!(targets(found), ["UDP 127.0.0.4:5071"]);
+    }
+    owner.shutdown();
+    server.end();
 }
 
 #[test]
