@@ -19,12 +19,12 @@ use http::{Request, Uri};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_rustls::{FixedServerNameResolver, HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client as HttpClient;
-use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use tandem_http_client::OperatorConnector;
 use tandem_tasks::lock;
 use tokio::runtime::{Builder, Runtime};
 use tokio::signal::unix::{SignalKind, signal};
@@ -68,7 +68,7 @@ pub struct Client {
     credentials: Credentials,
     /// Further headers of each request.
     headers: Vec<(&'static str, String)>,
-    http: HttpClient<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    http: HttpClient<HttpsConnector<OperatorConnector>, Full<Bytes>>,
     runtime: Runtime,
     /// The warnings of the last response.
     warnings: Mutex<Vec<String>>,
@@ -158,7 +158,7 @@ impl Client {
             .https_or_http()
             .with_server_name_resolver(FixedServerNameResolver::new(name))
             .enable_http1()
-            .build();
+            .wrap_connector(OperatorConnector::CommandLine);
         Ok(Self {
             base,
             headers: vec![("user-agent", USER_AGENT.to_owned())],

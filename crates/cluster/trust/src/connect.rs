@@ -13,6 +13,7 @@ use hyper_util::rt::TokioIo;
 use rustls::pki_types::CertificateDer;
 use rustls::{ClientConfig, Side};
 use tandem_catalog::trust::Fingerprint;
+use tandem_dns::connect_by_system_resolver;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -161,9 +162,8 @@ pub async fn connect_unverified(address: &str) -> io::Result<(Channel, ChannelBi
 }
 
 async fn dial(address: &str) -> io::Result<TcpStream> {
-    let tcp = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await??;
-    tcp.set_nodelay(true)?;
-    Ok(tcp)
+    let connected = timeout(CONNECT_TIMEOUT, connect_by_system_resolver(address)).await??;
+    Ok(connected.stream)
 }
 
 async fn handshake(

@@ -1,23 +1,21 @@
 //! HTTP requests to the LiveKit server: Twirp calls, and the upgrade to a WebSocket.
 
 use std::io;
-use std::time::Duration;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE};
 use bytes::Bytes;
 use http::{Request, Response, StatusCode, header};
-use http_body_util::{BodyExt as _, Full, Limited};
-use hyper::body::Incoming;
 use hyper::upgrade::Upgraded;
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::{TokioExecutor, TokioIo};
+use hyper_rustls::ConfigBuilderExt as _;
+use hyper_util::rt::TokioIo;
 use jsonwebtoken::{EncodingKey, Header, get_current_timestamp};
 use prost::Message;
 use rustls::{ClientConfig, RootCertStore};
 use serde_json::{Value, json};
+use tandem_http_client::{HttpClient, Networks, Upgrade};
 use tandem_model::RoomName;
 use tandem_wire::{livekit as wire, livekit_rtc as rtc};
 use tokio_tungstenite::WebSocketStream;
@@ -26,7 +24,7 @@ use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 use crate::error::{ServerError, none_if_not_found};
 use crate::{LiveKitConfig, to_wire};
 
-/// How long the server may take for the head of a response, and again for its body.
+/// How long the server may take for a response.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a token is valid, in seconds. Every request has a new one; the long validity only allows for wrong clocks.
 const TOKEN_VALIDITY_S: u64 = 60 * 60;
@@ -36,8 +34,6 @@ const LONGEST_MESSAGE: usize = 8 << 20;
 const LONGEST_ERROR: usize = 200;
 /// Bytes of a WebSocket's read buffer. The default of 128 KiB is cleared for every read.
 const READ_BUFFER: usize = 4 << 10;
-/// The most connections that wait for further requests.
-const MAX_IDLE_CONNECTIONS: usize = 8;
 
 pub(crate) type WebSocket = WebSocketStream<TokioIo<Upgraded>>;
 
@@ -46,37 +42,30 @@ pub(crate) struct Server {
     base: String,
     key: String,
     secret: EncodingKey,
-    client: Client<HttpsConnector<HttpConnector>, Full<Bytes>>,
+    client: HttpClient,
 }
 
 impl Server {
     pub(crate) fn new(config: &LiveKitConfig) -> io::Result<Self> {
         let base = config.url.to_http();
         let provider = rustls::crypto::ring::default_provider();
+        let tls = ClientConfig::builder_with_provider(provider.into())
+            .with_safe_default_protocol_versions()
+            .map_err(io::Error::other)?;
         let tls = if base.starts_with("http:") {
             // Without TLS, the machine needs no certificates.
-            let tls = ClientConfig::builder_with_provider(provider.into())
-                .with_safe_default_protocol_versions();
-            let tls = tls
-                .map_err(io::Error::other)?
-                .with_root_certificates(RootCertStore::empty());
-            HttpsConnectorBuilder::new().with_tls_config(tls.with_no_client_auth())
+            tls.with_root_certificates(RootCertStore::empty())
         } else {
-            HttpsConnectorBuilder::new().with_provider_and_native_roots(provider)?
+            tls.with_native_roots()?
         };
-        let mut tcp = HttpConnector::new();
-        // The TLS connector passes `https` URLs on to this one, which would otherwise refuse them.
-        tcp.enforce_http(false);
-        tcp.set_nodelay(true);
-        let connector = tls.https_or_http().enable_http1().wrap_connector(tcp);
+        // The allowed networks only restrict URLs of API clients, and this is the operator's.
+        let networks = Networks::public_and(Vec::new());
         Ok(Self {
             base,
             key: config.api_key.clone(),
             secret: EncodingKey::from_secret(config.api_secret.as_bytes())
                 .map_err(io::Error::other)?,
-            client: Client::builder(TokioExecutor::new())
-                .pool_max_idle_per_host(MAX_IDLE_CONNECTIONS)
-                .build(connector),
+            client: HttpClient::new(networks, Arc::new(tls.with_no_client_auth())),
         })
     }
 
@@ -95,10 +84,11 @@ impl Server {
                 header::SEC_WEBSOCKET_KEY,
                 STANDARD.encode(rand::random::<[u8; 16]>()),
             );
-        let response = self
-            .send(head, claims, Vec::new(), StatusCode::SWITCHING_PROTOCOLS)
-            .await?;
-        let stream = TokioIo::new(with_timeout(hyper::upgrade::on(response)).await?);
+        let request = self.signed(head, claims, Vec::new())?;
+        let stream = match with_timeout(self.client.upgrade(request, LONGEST_MESSAGE)).await? {
+            Upgrade::Accepted(stream) => stream,
+            Upgrade::Declined(response) => return Err(rejection(&response)),
+        };
         let limits = WebSocketConfig::default()
             .read_buffer_size(READ_BUFFER)
             .max_message_size(Some(LONGEST_MESSAGE));
@@ -115,10 +105,14 @@ impl Server {
         let head = Request::post(format!("{}/twirp/livekit.{method}", self.base))
             .header(header::CONTENT_TYPE, "application/protobuf");
         let claims = json!({"video": {"roomList": true, "roomAdmin": true, "room": room.as_str()}});
-        let response = self
-            .send(head, claims, request.encode_to_vec(), StatusCode::OK)
-            .await?;
-        T::decode(body(response).await?).map_err(ServerError::unreachable)
+        let request = self.signed(head, claims, request.encode_to_vec())?;
+        self.client.close_idle(Instant::now());
+        let response =
+            with_timeout(self.client.fetch_with_errors(request, LONGEST_MESSAGE)).await?;
+        if response.status() != StatusCode::OK {
+            return Err(rejection(&response));
+        }
+        T::decode(response.into_body()).map_err(ServerError::unreachable)
     }
 
     pub(crate) async fn room(&self, room: &RoomName) -> Result<Option<wire::Room>, ServerError> {
@@ -171,48 +165,33 @@ impl Server {
         .map(drop)
     }
 
-    async fn send(
+    fn signed(
         &self,
         head: http::request::Builder,
         mut claims: Value,
         octets: Vec<u8>,
-        expected: StatusCode,
-    ) -> Result<Response<Incoming>, ServerError> {
+    ) -> Result<Request<Bytes>, ServerError> {
         claims["iss"] = json!(self.key);
         claims["exp"] = json!(get_current_timestamp() + TOKEN_VALIDITY_S);
         let token = jsonwebtoken::encode(&Header::default(), &claims, &self.secret)
             .expect("HS256 takes any secret");
-        let request = head
-            .header(header::AUTHORIZATION, format!("Bearer {token}"))
-            .body(octets.into());
-        let response = with_timeout(
-            self.client
-                .request(request.map_err(ServerError::unreachable)?),
-        )
-        .await?;
-        match response.status() {
-            status if status == expected => Ok(response),
-            // The text is dropped, because it may repeat the token.
-            StatusCode::UNAUTHORIZED => Err(ServerError::Unauthorized),
-            status => {
-                let text = body(response).await?;
-                let text = String::from_utf8_lossy(&text);
-                let text = text
-                    .chars()
-                    .filter(|char| !char.is_control())
-                    .take(LONGEST_ERROR);
-                Err(ServerError::Status(status, text.collect()))
-            }
-        }
+        head.header(header::AUTHORIZATION, format!("Bearer {token}"))
+            .body(octets.into())
+            .map_err(ServerError::unreachable)
     }
 }
 
-async fn body(response: Response<Incoming>) -> Result<Bytes, ServerError> {
-    let body = Limited::new(response.into_body(), LONGEST_MESSAGE).collect();
-    let body = tokio::time::timeout(REQUEST_TIMEOUT, body)
-        .await
-        .map_err(ServerError::unreachable)?;
-    Ok(body.map_err(ServerError::unreachable)?.to_bytes())
+fn rejection(response: &Response<Bytes>) -> ServerError {
+    // The text is dropped, because it may repeat the token.
+    if response.status() == StatusCode::UNAUTHORIZED {
+        return ServerError::Unauthorized;
+    }
+    let text = String::from_utf8_lossy(response.body())
+        .chars()
+        .filter(|char| !char.is_control())
+        .take(LONGEST_ERROR)
+        .collect();
+    ServerError::Status(response.status(), text)
 }
 
 /// Limits an exchange with the server to [`REQUEST_TIMEOUT`].

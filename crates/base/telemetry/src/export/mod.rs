@@ -7,6 +7,7 @@ mod tls;
 mod variables;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use opentelemetry::KeyValue;
 use opentelemetry_otlp::{
@@ -15,6 +16,7 @@ use opentelemetry_otlp::{
 };
 use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::trace::SdkTracerProvider;
+use tandem_http_client::OperatorConnector;
 use tonic::metadata::MetadataMap;
 use tonic::transport::{Channel, Endpoint};
 
@@ -23,6 +25,10 @@ use self::outage::{Outage, Watched};
 use self::settings::Protocol;
 pub use self::settings::TraceExport;
 pub use self::variables::VariableError;
+
+/// How long the collector may be silent before an export comes with a ping. Without pings, a connection to a lost collector
+/// would take every export for a quarter of an hour. An idle connection gets none, which gRPC servers would punish.
+const PING_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Why spans cannot be exported.
 #[derive(Debug, thiserror::Error)]
@@ -78,6 +84,8 @@ fn grpc_exporter(export: &TraceExport) -> Result<SpanExporter, ExportError> {
 fn channel(export: &TraceExport) -> Result<Channel, tonic::transport::Error> {
     let mut endpoint = Endpoint::from(export.url.clone())
         .connect_timeout(export.timeout)
+        .http2_keep_alive_interval(PING_INTERVAL)
+        .keep_alive_timeout(export.timeout)
         .timeout(export.timeout);
     if let Some(tls) = &export.tls {
         // A URL has an IPv6 address in brackets, which TLS does not accept.
@@ -85,7 +93,7 @@ fn channel(export: &TraceExport) -> Result<Channel, tonic::transport::Error> {
         let config = tls.for_grpc().domain_name(host.trim_matches(['[', ']']));
         endpoint = endpoint.tls_config(config.timeout(export.timeout))?;
     }
-    Ok(endpoint.connect_lazy())
+    Ok(endpoint.connect_with_connector_lazy(OperatorConnector::Node))
 }
 
 fn http_exporter(export: &TraceExport, outage: Arc<Outage>) -> Result<SpanExporter, ExportError> {
