@@ -25,7 +25,7 @@ use crate::progress::{Progress, State};
 use crate::reader::Databases;
 use crate::replay::Replayer;
 use crate::spool::Spool;
-use crate::sql::{Server, random_id};
+use crate::sql::{PostgresHosts, Server, random_id};
 use crate::writer::{Command, Writer};
 use crate::{CallStore, Copies, StoreConfig};
 
@@ -88,7 +88,7 @@ impl StoreOwner {
                 .map(|postgres| postgres.location.clone()),
         };
         let server = config.postgres.as_ref().map(|postgres| Server {
-            config: postgres.server.clone(),
+            hosts: Arc::new(PostgresHosts::new(postgres.server.clone())),
             runtime,
             running: running.subscribe(),
         });

@@ -11,24 +11,23 @@ use bytes::{Bytes, BytesMut};
 use futures::future::{try_join, try_join_all};
 use tokio::runtime::Handle;
 use tokio::sync::watch;
-use tokio::task::JoinHandle;
-use tokio_postgres::config::SslMode;
+use tokio_postgres::Client;
 use tokio_postgres::types::{FromSql, IsNull, ToSql, Type, to_sql_checked};
-use tokio_postgres::{Client, NoTls};
-use tokio_postgres_rustls::MakeRustlsConnect;
 
+use super::postgres_hosts::{Endpoint, PostgresHosts, Session, no_answer};
 use super::{Dialect, Row, Sql, Value};
 use crate::StoreError;
 
-/// How long a new connection may take. With TLS and a password it needs six round trips.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long a statement waits before the node looks whether another host has become the primary. A frozen server, or a proxy
+/// in front of a lost one, still acknowledges packets.
+const PRIMARY_CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// How much longer than the server's own limit the node waits. The server's error says more.
 const TIMEOUT_MARGIN: Duration = Duration::from_secs(1);
 
 /// The settings and the runtime for new connections.
 #[derive(Clone)]
 pub(crate) struct Server {
-    pub(crate) config: tokio_postgres::Config,
+    pub(crate) hosts: Arc<PostgresHosts>,
     pub(crate) runtime: Handle,
     /// Ends every wait when its sender is dropped, so that a silent server cannot delay a shutdown.
     pub(crate) running: watch::Receiver<()>,
@@ -37,11 +36,9 @@ pub(crate) struct Server {
 impl Server {
     /// Connects. The server cancels each statement after `timeout`.
     pub(crate) fn connect(&self, timeout: Duration) -> Result<Postgres, StoreError> {
-        let (client, connection) = self.wait(CONNECT_TIMEOUT, self.dial())?;
         Ok(Postgres {
+            session: self.block_on(self.hosts.log_in())?,
             server: self.clone(),
-            client,
-            connection,
             transaction: Transaction::None,
             timeout,
         })
@@ -57,17 +54,15 @@ impl Server {
         self.is_running()
     }
 
-    async fn dial(&self) -> Result<(Client, JoinHandle<()>), StoreError> {
-        // An error of the connection reaches the client's next request too.
-        if self.config.get_ssl_mode() == SslMode::Disable {
-            let (client, connection) = self.config.connect(NoTls).await?;
-            return Ok((client, tokio::spawn(async { drop(connection.await) })));
+    /// Ends when a login leads to another server than `endpoint`.
+    async fn primary_change(&self, endpoint: Endpoint) {
+        loop {
+            tokio::time::sleep(PRIMARY_CHECK_INTERVAL).await;
+            // If no host accepts a login, the statement is still the best hope.
+            if matches!(self.hosts.log_in().await, Ok(session) if session.endpoint != endpoint) {
+                return;
+            }
         }
-        let (tls, _unreadable) = MakeRustlsConnect::with_native_certs().map_err(|_| {
-            StoreError::Other("no certificate authority was found: set SSL_CERT_FILE".to_owned())
-        })?;
-        let (client, connection) = self.config.connect(tls).await?;
-        Ok((client, tokio::spawn(async { drop(connection.await) })))
     }
 
     fn wait<T, E: Into<StoreError>>(
@@ -75,11 +70,20 @@ impl Server {
         timeout: Duration,
         work: impl Future<Output = Result<T, E>>,
     ) -> Result<T, StoreError> {
+        self.block_on(async {
+            let done = tokio::time::timeout(timeout, work).await;
+            done.map_err(|_| no_answer())?.map_err(Into::into)
+        })
+    }
+
+    fn block_on<T>(
+        &self,
+        work: impl Future<Output = Result<T, StoreError>>,
+    ) -> Result<T, StoreError> {
         let mut running = self.running.clone();
         self.runtime.block_on(async {
             tokio::select! {
-                done = work => done.map_err(Into::into),
-                () = tokio::time::sleep(timeout) => Err(StoreError::Other("the server does not answer".to_owned())),
+                done = work => done,
                 _ = running.changed() => Err(StoreError::Other("the node is stopping".to_owned())),
             }
         })
@@ -96,16 +100,16 @@ enum Transaction {
 
 pub(crate) struct Postgres {
     server: Server,
-    client: Client,
-    connection: JoinHandle<()>,
+    session: Session,
     transaction: Transaction,
     /// The server's limit for one statement.
     timeout: Duration,
 }
 
 impl Postgres {
+    /// A connection to a former primary counts as closed, although TCP may not have noticed yet.
     pub(crate) fn is_open(&self) -> bool {
-        !self.client.is_closed()
+        !self.session.client.is_closed() && !self.server.hosts.has_moved_from(self.session.endpoint)
     }
 
     /// Runs a statement that PostgreSQL refuses in a transaction. The server does not cancel it after `timeout`.
@@ -114,7 +118,8 @@ impl Postgres {
         sql: &str,
         timeout: Duration,
     ) -> Result<(), StoreError> {
-        self.server.wait(timeout, self.client.batch_execute(sql))
+        self.server
+            .wait(timeout, self.session.client.batch_execute(sql))
     }
 
     /// Runs requests in the open transaction, or else in one of their own.
@@ -132,21 +137,23 @@ impl Postgres {
             let begin = format!(
                 "BEGIN; SET LOCAL statement_timeout = {millis}; SET LOCAL idle_in_transaction_session_timeout = {millis}"
             );
-            self.client.batch_execute(&begin).await
+            self.session.client.batch_execute(&begin).await
         };
         // Requests that are polled together are sent in order, without waiting for each other's answers.
-        let both = try_join(begin, requests(&self.client));
-        let ((), result) = self.server.wait(self.timeout + TIMEOUT_MARGIN, both)?;
+        let both = try_join(begin, requests(&self.session.client));
+        let moved = self.server.primary_change(self.session.endpoint);
+        let answered = async {
+            tokio::select! {
+                biased;
+                done = both => done.map_err(StoreError::from),
+                () = moved => Err(no_answer()),
+            }
+        };
+        let ((), result) = self.server.wait(self.timeout + TIMEOUT_MARGIN, answered)?;
         if before == Transaction::None {
             self.commit()?;
         }
         Ok(result)
-    }
-}
-
-impl Drop for Postgres {
-    fn drop(&mut self) {
-        self.connection.abort();
     }
 }
 
