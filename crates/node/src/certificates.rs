@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use humantime::format_rfc3339;
+use tandem_health::{Check, Problem};
 use tandem_sip_io::{CertFiles, Tls, TlsError, TlsFiles, Validity};
 use tandem_telemetry::instruments;
 use x509_parser::extensions::GeneralName;
@@ -29,7 +30,10 @@ pub fn sip_tls(config: &Config) -> Result<Option<Tls>, TlsError> {
         cert: tls.cert.clone(),
         key: tls.key.clone(),
         client_ca: tls.client_ca.clone(),
+        client: Option::zip(tls.client_cert.clone(), tls.client_key.clone())
+            .map(|(cert, key)| CertFiles { cert, key }),
         ca: tls.ca.clone(),
+        extra_ca: tls.extra_ca.clone(),
         others: tls.certificates.iter().map(files).collect(),
     };
     Tls::load(files).map(Some)
@@ -42,32 +46,38 @@ fn files(certificate: &SipCertificate) -> CertFiles {
     }
 }
 
-/// A text for each certificate that is invalid or expires soon. ACME reports the problems of its own, `renewed`.
+/// A problem for each certificate that is invalid or expires soon. ACME warns of its own, `renewed`, until that has expired.
 #[must_use]
-pub fn expiry_warnings(tls: &Tls, renewed: Option<&Path>) -> Vec<String> {
+pub fn expiry_problems(tls: &Tls, renewed: Option<&Path>) -> Vec<Problem> {
     let now = Validity::now();
-    let warning = |(file, validity): (&Path, Validity)| {
+    let problem = |(file, validity): (&Path, Validity)| {
         let end = format_rfc3339(validity.not_after);
-        let problem = match validity.remaining(now) {
-            _ if now < validity.not_before => {
-                "is not valid yet: check this host's clock".to_owned()
-            }
-            Duration::ZERO => format!("has expired at {end}: replace the file with a renewed one"),
-            remaining if remaining < EXPIRY_NOTICE => {
-                format!("expires at {end}: renew it, and the node reloads the file")
-            }
+        let is_renewed = Some(file) == renewed;
+        let (check, fault) = match validity.remaining(now) {
+            // The placeholder before ACME's first order has no lifetime.
+            Duration::ZERO if is_renewed && !validity.lifetime().is_zero() => (
+                Check::CertificateExpired,
+                format!("has expired at {end}: remove the obstacle to its renewal"),
+            ),
+            _ if is_renewed => return None,
+            _ if now < validity.not_before => (
+                Check::Certificate,
+                "is not valid yet: check this host's clock".to_owned(),
+            ),
+            Duration::ZERO => (
+                Check::CertificateExpired,
+                format!("has expired at {end}: replace the file with a renewed one"),
+            ),
+            remaining if remaining < EXPIRY_NOTICE => (
+                Check::Certificate,
+                format!("expires at {end}: renew it, and the node reloads the file"),
+            ),
             _ => return None,
         };
-        Some(format!(
-            "sip.tls: the certificate {} {problem}",
-            file.display()
-        ))
+        let text = format!("sip.tls: the certificate {} {fault}", file.display());
+        Some(Problem::new(check, text))
     };
-    tls.validities()
-        .into_iter()
-        .filter(|(file, _)| Some(*file) != renewed)
-        .filter_map(warning)
-        .collect()
+    tls.validities().into_iter().filter_map(problem).collect()
 }
 
 /// The name to use in place of `host`, if that is an address and the certificate has only DNS names.
@@ -148,8 +158,8 @@ impl Reloader {
         }
         if Instant::now() >= self.next_warning {
             self.next_warning = Instant::now() + WARNING_INTERVAL;
-            for warning in expiry_warnings(&self.tls, self.renewed.as_deref()) {
-                tracing::warn!("{warning}");
+            for problem in expiry_problems(&self.tls, self.renewed.as_deref()) {
+                tracing::warn!("{}", problem.text);
             }
         }
     }
@@ -171,13 +181,18 @@ fn stamps(tls: &Tls) -> Vec<Stamp> {
         cert,
         key,
         client_ca,
+        client,
         ca,
+        extra_ca,
         others,
     } = tls.files();
-    let others = others.iter().flat_map(|other| [&other.cert, &other.key]);
-    [Some(cert), Some(key), client_ca.as_ref(), ca.as_ref()]
+    let others = others
+        .iter()
+        .chain(client)
+        .flat_map(|other| [&other.cert, &other.key]);
+    [cert, key]
         .into_iter()
-        .flatten()
+        .chain([client_ca, ca, extra_ca].into_iter().flatten())
         .chain(others)
         .map(|file| {
             let file = std::fs::metadata(file).ok()?;
@@ -214,12 +229,16 @@ mod tests {
         .expect("no mistakes");
         write_certificate(file.path(), 2020);
         let tls = sip_tls(&config).expect("loaded").expect("TLS");
-        assert!(expiry_warnings(&tls, None)[0].contains("has expired at 2020"));
+        for renewed in [None, Some(file.path())] {
+            let problem = &expiry_problems(&tls, renewed)[0];
+            assert_eq!(problem.check, Check::CertificateExpired);
+            assert!(problem.text.contains("has expired at 2020"));
+        }
 
         write_certificate(file.path(), 2200);
         tls.reload().expect("a valid one replaces it");
         write_certificate(file.path(), 2021);
         assert!(matches!(tls.reload(), Err(TlsError::Expired { .. })));
-        assert!(expiry_warnings(&tls, None).is_empty());
+        assert!(expiry_problems(&tls, None).is_empty());
     }
 }

@@ -37,9 +37,7 @@ pub fn time(time: tandem_wire::well_known::Timestamp) -> tandem_model::Timestamp
 pub fn call_to_wire(record: &CallRecord) -> wire::Call {
     let verdict = record.verdict.as_ref();
     let encryption = record.media_encryption.map(KeyExchange::name);
-    let reason = |text: fn(ReasonCode) -> &'static str| {
-        record.reason.map(text).unwrap_or_default().to_owned()
-    };
+    let explained = record.tls_cause().or(record.reason);
     let trunk = verdict.and_then(|verdict| verdict.trunk.as_ref());
     let rule = verdict.and_then(|verdict| verdict.rule.as_ref());
     let account = verdict.and_then(|verdict| verdict.account.as_ref());
@@ -77,14 +75,13 @@ pub fn call_to_wire(record: &CallRecord) -> wire::Call {
         answered_at: rfc3339(record.times.answered),
         ended_at: rfc3339(record.times.ended),
         final_status: record.final_status.unwrap_or_default().into(),
-        reason: reason(ReasonCode::code),
+        reason: record.reason.map_or("", ReasonCode::code).to_owned(),
         blame: blame(record).to_owned(),
         failure: record.failure().map_or("", ReasonCode::code).to_owned(),
-        cause: record
-            .reason
+        cause: explained
             .map(|reason| cause(reason, &record.details.application))
             .unwrap_or_default(),
-        remedy: reason(ReasonCode::remedy),
+        remedy: explained.map_or("", ReasonCode::remedy).to_owned(),
         peer_reason: record.peer_reason.as_deref().unwrap_or_default().to_owned(),
         verdict: verdict
             .map(|verdict| verdict.code.to_owned())

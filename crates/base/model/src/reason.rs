@@ -168,7 +168,7 @@ reasons! {
     /// The requested session timer is too short.
     SessionTooShort = "session-too-short", Carrier, "The peer requested a session timer below 90 seconds.", "Raise the peer's session interval to Min-SE.";
     /// The provider's certificate is not trusted.
-    TrunkUntrusted = "trunk-untrusted", Carrier, "The provider's certificate is not trusted, or does not contain the trunk's address.", "Set the trunk's address to a name in the certificate, and sip.tls.ca to the CA that signed it.";
+    TrunkUntrusted = "trunk-untrusted", Carrier, "The provider's certificate is not trusted, or does not contain the trunk's address.", "The call's notice names the cause. The certificate must be valid and contain the trunk's address, and a private CA must be in sip.tls.extra_ca.";
     /// The TLS handshake with the provider failed.
     TrunkTlsFailed = "trunk-tls-failed", Carrier, "The TLS handshake with the provider failed.", "Check that the port speaks TLS 1.2 or 1.3, and that the provider accepts this node's certificate if it requires one.";
     /// The two sides do not agree on media encryption, or on its cipher suites.
@@ -383,9 +383,33 @@ reasons! {
     AnswerCutOff = "answer-cut-off", Caller, "The caller was still answering one question when the next one began. The rest of that answer was dropped, and the next question was asked again.", "Where callers dictate a number or an address, set speechTimeout=\"2\" on the Gather in place of auto.";
     /// The trunk is taken out for maintenance.
     TrunkPaused = "trunk-paused", Caller, "The outbound trunk is paused.", "Call over another trunk, or end the pause with `tandem trunk out update --paused=false`.";
+    /// The called server's certificate, or one of its chain, has expired.
+    TlsCertificateExpired = "tls-certificate-expired", Carrier, "The provider's certificate has expired.", "Ask the provider to renew it, and check the gateway's clock.";
+    /// The validity of the called server's certificate has not begun.
+    TlsCertificateNotYetValid = "tls-certificate-not-yet-valid", Carrier, "The provider's certificate is not valid yet.", "Check the clocks of the gateway and of the provider.";
+    /// The called server's certificate is for other names.
+    TlsWrongName = "tls-wrong-name", Carrier, "The provider's certificate does not contain the name in the trunk's address.", "Set the trunk's address to a name in the certificate. A common name (CN) only counts if the certificate itself is in sip.tls.extra_ca or sip.tls.ca.";
+    /// No trusted CA has signed the called server's certificate.
+    TlsUnknownCa = "tls-unknown-ca", Carrier, "The provider's certificate is self-signed or has an unknown issuer, or its chain is incomplete.", "Add its CA, or the certificate itself, to sip.tls.extra_ca.";
+    /// The called server's certificate cannot be used for another reason.
+    TlsBadCertificate = "tls-bad-certificate", Carrier, "The provider's certificate is malformed, is X.509 version 1, is not meant for servers, or has a weak key or a bad signature.", "Ask the provider for a current server certificate. One of version 1 works if it is itself in sip.tls.extra_ca.";
+    /// The called server has not accepted this node as a TLS client.
+    TlsClientRejected = "tls-client-rejected", Carrier, "The provider requires a client certificate, and has got none or has rejected this node's.", "Set sip.tls.client_cert and sip.tls.client_key to one that the provider accepts. sip.tls.cert is only shown if it allows client authentication.";
+    /// The called server has ended the handshake with an alert, or has offered nothing that this node supports.
+    TlsIncompatible = "tls-incompatible", Carrier, "The provider has refused the TLS handshake, or shares no protocol version or cipher with Tandem.", "Let it offer TLS 1.2 or 1.3 with ECDHE and AES-GCM. Over TLS 1.2, it may also require a certificate in sip.tls.client_cert.";
+    /// The called server has sent something other than TLS.
+    TlsNotSpoken = "tls-not-spoken", Carrier, "The provider's port does not speak TLS.", "Check the port and the transport of the trunk. TLS usually has port 5061.";
+    /// The called server has accepted the connection, but has not completed the handshake.
+    TlsNoResponse = "tls-no-response", Carrier, "The provider has closed the connection during the TLS handshake, or has let it time out.", "Check that the port speaks TLS, and that the provider allows this gateway's address.";
 }
 
 impl ReasonCode {
+    /// Whether this is a notice that names the cause of `trunk-untrusted` or `trunk-tls-failed`.
+    #[must_use]
+    pub fn is_tls_cause(self) -> bool {
+        self.code().starts_with("tls-")
+    }
+
     /// Whether a call that ends with this code was cut off by the failure of a node.
     #[must_use]
     pub fn is_loss(self) -> bool {

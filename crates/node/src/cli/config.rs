@@ -6,7 +6,7 @@ use serde_json::json;
 use tandem_cli::{CliError, show};
 
 use super::args::ConfigCommand;
-use crate::certificates::{expiry_warnings, sip_tls};
+use crate::certificates::{expiry_problems, sip_tls};
 use crate::config::sections::Oidc;
 use crate::config::{Config, ConfigError, load, warnings};
 use crate::managed::{accepted_secrets, load_for_joining};
@@ -42,7 +42,7 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Cl
                 && let Some(tls) = sip_tls(&config)
                     .map_err(|error| CliError::Input(format!("sip.tls: {error}")))?
             {
-                warnings.extend(expiry_warnings(&tls, None));
+                warnings.extend(expiry_problems(&tls, None).into_iter().map(|one| one.text));
             }
             if let Some(Err(error)) = config.oidc.as_ref().map(Oidc::http_client) {
                 return Err(CliError::Input(format!("oidc.ca: {error}")));

@@ -94,6 +94,12 @@ fn check_listeners(sip: &Sip, mistakes: &mut SettingErrors<'_>) {
         let text = "sip.tls.listen is empty: add at least one address, or remove [sip.tls]";
         mistakes.at_key("sip.tls.listen", text.to_owned());
     }
+    if let Some(tls) = &sip.tls
+        && tls.client_cert.is_some() != tls.client_key.is_some()
+    {
+        let text = "sip.tls has only one of client_cert and client_key: set both, or neither";
+        mistakes.at_key("sip.tls", text.to_owned());
+    }
 }
 
 fn check_mappings(sip: &Sip, mistakes: &mut SettingErrors<'_>) {

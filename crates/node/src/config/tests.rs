@@ -347,6 +347,10 @@ fn conflicting_values() {
         ),
         ("[sip.tls]\ncert = \"a\"", "1:1: sip.tls: key is missing"),
         (
+            "[sip.tls]\ncert = \"a\"\nkey = \"b\"\nclient_cert = \"c\"",
+            "1:1: sip.tls has only one of client_cert and client_key: set both, or neither",
+        ),
+        (
             "[sip.tls]\ncert = \"a\"\nkey = \"b\"\nca_file = \"c\"",
             "4:1: unknown key \"ca_file\" in [sip.tls]: the nearest known key is \"ca\"",
         ),

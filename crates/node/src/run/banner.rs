@@ -191,7 +191,7 @@ fn public_hint(config: &Config, node: &Node) -> Option<String> {
         node.certificates
             .problems()
             .iter()
-            .map(|problem| format!("Warning: {problem}")),
+            .map(|problem| format!("Warning: {}", problem.text)),
     );
     lines.push("Then check it all with `tandem doctor`, from another machine.\n\n".to_owned());
     Some(lines.join("\n"))

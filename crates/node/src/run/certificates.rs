@@ -6,7 +6,8 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use tandem_acme::Acme;
 use tandem_control_plane::ControlPlane;
-use tandem_node::certificates::{expiry_warnings, sip_tls};
+use tandem_health::{Check, Problem};
+use tandem_node::certificates::{expiry_problems, sip_tls};
 use tandem_node::config::Config;
 use tandem_sip_io::Tls;
 use tandem_tasks::Spawner;
@@ -71,13 +72,14 @@ impl Certificates {
         }
     }
 
-    /// Each with its remedy.
-    pub(super) fn problems(&self) -> Vec<String> {
+    /// Each text ends with its remedy.
+    pub(super) fn problems(&self) -> Vec<Problem> {
         let renewed = self.acme.as_ref().map(|(_, file)| file.as_path());
+        let of_acme = self.acme.as_ref().and_then(|(acme, _)| acme.problem());
         self.tls
             .iter()
-            .flat_map(|tls| expiry_warnings(tls, renewed))
-            .chain(self.acme.as_ref().and_then(|(acme, _)| acme.problem()))
+            .flat_map(|tls| expiry_problems(tls, renewed))
+            .chain(of_acme.map(|text| Problem::new(Check::Certificate, text)))
             .collect()
     }
 }

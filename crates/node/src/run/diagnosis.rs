@@ -36,9 +36,9 @@ pub(super) fn publish(config: &Config, node: &Node) {
         let mut response = fixed.clone();
         response
             .findings
-            .extend(certificates.problems().into_iter().map(|text| Finding {
-                subject: "certificate".to_owned(),
-                text,
+            .extend(certificates.problems().into_iter().map(|problem| Finding {
+                subject: problem.check.name().to_owned(),
+                text: problem.text,
             }));
         response
             .findings

@@ -99,6 +99,19 @@ impl CallRecord {
             .or_else(notice)
     }
 
+    /// The notice that says why the call has ended with `trunk-untrusted` or `trunk-tls-failed`.
+    #[must_use]
+    pub fn tls_cause(&self) -> Option<ReasonCode> {
+        let has_failed = matches!(
+            self.reason,
+            Some(ReasonCode::TrunkUntrusted | ReasonCode::TrunkTlsFailed)
+        );
+        self.notices
+            .iter()
+            .copied()
+            .rfind(|notice| has_failed && notice.is_tls_cause())
+    }
+
     pub(crate) fn has_failed_by_notice(&self, notice: ReasonCode) -> bool {
         // Callers who wait for a person are meant to overflow to the fallback.
         let is_intended = notice == ReasonCode::WaitTimeout && self.details.agent.is_none();

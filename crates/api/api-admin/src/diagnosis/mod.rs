@@ -72,6 +72,12 @@ impl DiagnosisService {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.cluster_catalog();
         let mut response = self.node.describe();
+        // The node names the health check, and this method has only one subject for certificates.
+        for finding in &mut response.findings {
+            if let Some(check) = tandem_health::Check::parse(&finding.subject) {
+                check.subject().clone_into(&mut finding.subject);
+            }
+        }
         response.all_projects = context.caller.is_operator() && !catalog.projects().is_empty();
         let projects = if response.all_projects {
             ProjectScope::All

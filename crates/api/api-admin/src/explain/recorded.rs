@@ -265,7 +265,8 @@ fn general_explanation(record: &CallRecord) -> wire::ExplainResponse {
         cause: call.cause,
         // A call that went on after its failure has an end that needs no remedy.
         remedy: record
-            .failure()
+            .tls_cause()
+            .or(record.failure())
             .map_or(call.remedy, |failure| failure.remedy().to_owned()),
         trunk_id: call.trunk_id,
         rule_id: call.rule_id,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use tandem_api_base::messages::to_wire::timestamp;
 use tandem_health::{Check, Problem};
 use tandem_model::ProjectId;
 use tandem_wire::admin::{ClusterMember, ClusterStatusResponse, FloatingIp};
@@ -32,6 +33,7 @@ pub(super) fn local(status: &ClusterStatusResponse) -> Vec<Problem> {
         .members
         .iter()
         .find(|member| member.node_id == status.node_id);
+    problems.extend(own.and_then(expired_certificate));
     problems.extend(own.and_then(full_disk));
     problems
 }
@@ -132,6 +134,15 @@ fn misplaced_address(floating: &FloatingIp) -> Option<Problem> {
     })
 }
 
+fn expired_certificate(member: &ClusterMember) -> Option<Problem> {
+    let expires_at = member.certificate.as_ref()?.expires_at.as_ref()?;
+    (expires_at.seconds < timestamp(tandem_telemetry::now()).seconds).then(|| {
+        let text = "the node's certificate for the other nodes has expired";
+        Problem::new(Check::CertificateExpired, text)
+            .with_remedy("See `tandem cluster status` at that node.")
+    })
+}
+
 fn full_disk(member: &ClusterMember) -> Option<Problem> {
     let load = member.load.as_ref()?;
     let free = load.disk_free_bytes?;
@@ -149,7 +160,7 @@ fn list(node_ids: &[u64]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use tandem_wire::admin::NodeLoad;
+    use tandem_wire::admin::{NodeCertificate, NodeLoad};
 
     use super::*;
 
@@ -208,6 +219,18 @@ mod tests {
         assert_eq!(skewed, [Check::ClockSkew]);
         let full = checks_after(|status| own_load(status).disk_free_bytes = Some(4 << 30));
         assert_eq!(full, [Check::DiskNearlyFull]);
+    }
+
+    #[test]
+    fn own_certificate_is_critical_once_it_has_expired() {
+        for (unix_nanos, checks) in [(1, vec![Check::CertificateExpired]), (u64::MAX, vec![])] {
+            let certificate = NodeCertificate {
+                expires_at: Some(timestamp(tandem_model::Timestamp { unix_nanos })),
+                ..NodeCertificate::default()
+            };
+            let found = checks_after(|status| status.members[0].certificate = Some(certificate));
+            assert_eq!(found, checks);
+        }
     }
 
     #[test]

@@ -63,7 +63,10 @@ fn failed_call(failed: &CallFailed) -> ApiError {
         Some(status) => refused(status, failed),
         None => ApiError::new(
             code_of(failed.reason),
-            format!("{PREFIX}{}", text(failed.reason)),
+            format!(
+                "{PREFIX}{}",
+                text(failed.tls_cause().unwrap_or(failed.reason))
+            ),
         ),
     };
     error.with("reason", failed.reason.code()).after_calling()

@@ -176,7 +176,7 @@ impl SessionRefresh {
                 let is_over = self.timer.as_ref().is_some_and(SessionTimer::is_refreshing);
                 is_over.then(|| self.expire())
             }
-            Failure::Unreachable | Failure::Untrusted | Failure::Handshake => {
+            Failure::Unreachable | Failure::Tls(_) => {
                 self.postpone(now);
                 None
             }

@@ -2,7 +2,7 @@
 
 use tandem_model::{Q850Cause, ReasonCode};
 use tandem_outbound::CallFailed;
-use tandem_sip_proto::{Failure, HeaderName, Message, Refused, RefusedBy};
+use tandem_sip_proto::{Failure, HeaderName, Message, Refused, RefusedBy, TlsFailure};
 
 /// Maximum length of the text that is taken from a refusal, in characters.
 const MAX_TEXT: usize = 200;
@@ -31,8 +31,7 @@ pub(crate) fn failed(refused: &Refused, call: RefusedCall) -> CallFailed {
         }
         RefusedBy::Peer => reason_of(refused.status),
         RefusedBy::Failure(Failure::Timeout | Failure::Unreachable) => ReasonCode::TrunkSilent,
-        RefusedBy::Failure(Failure::Untrusted) => ReasonCode::TrunkUntrusted,
-        RefusedBy::Failure(Failure::Handshake) => ReasonCode::TrunkTlsFailed,
+        RefusedBy::Failure(Failure::Tls(failure)) => return failed_handshake(failure),
         RefusedBy::Digest(_) => ReasonCode::TrunkAuthFailed,
         RefusedBy::NoAnswer => ReasonCode::NoAnswer,
         RefusedBy::Us => ReasonCode::Cancelled,
@@ -43,6 +42,30 @@ pub(crate) fn failed(refused: &Refused, call: RefusedCall) -> CallFailed {
         sip_status: refused.message.as_ref().map(Message::status),
         sip_phrase: refused.message.as_ref().map(text).unwrap_or_default(),
         ..CallFailed::without_status(reason)
+    }
+}
+
+fn failed_handshake(failure: TlsFailure) -> CallFailed {
+    let reason = if failure.is_untrusted() {
+        ReasonCode::TrunkUntrusted
+    } else {
+        ReasonCode::TrunkTlsFailed
+    };
+    CallFailed::from_handshake(reason, tls_cause(failure))
+}
+
+/// The notice that names the cause of a failed handshake.
+pub(crate) fn tls_cause(failure: TlsFailure) -> ReasonCode {
+    match failure {
+        TlsFailure::Expired => ReasonCode::TlsCertificateExpired,
+        TlsFailure::NotYetValid => ReasonCode::TlsCertificateNotYetValid,
+        TlsFailure::WrongName => ReasonCode::TlsWrongName,
+        TlsFailure::UnknownCa => ReasonCode::TlsUnknownCa,
+        TlsFailure::BadCertificate => ReasonCode::TlsBadCertificate,
+        TlsFailure::ClientRejected => ReasonCode::TlsClientRejected,
+        TlsFailure::Incompatible => ReasonCode::TlsIncompatible,
+        TlsFailure::NotTls => ReasonCode::TlsNotSpoken,
+        TlsFailure::NoResponse => ReasonCode::TlsNoResponse,
     }
 }
 

@@ -29,6 +29,37 @@ struct Testbed {
     folder: tempfile::TempDir,
 }
 
+#[test]
+fn cause_of_a_failed_handshake_is_named_everywhere() {
+    const CAUSE: &str = "self-signed or has an unknown issuer";
+    let testbed = Testbed::new(None);
+    let node = &testbed.node;
+    let stranger = Testbed::new(None);
+    let trunk = json!({
+        "address": stranger.node.listener("TLS", true), "transport": "SIP_TRANSPORT_TLS", "numbers": ["+4930111"], "health_interval": "1s",
+    });
+    let id =
+        node.sip_api("CreateSIPOutboundTrunk", &json!({"trunk": trunk}))["sip_trunk_id"].take();
+    let request = json!({"sip_trunk_id": id, "sip_call_to": "anna", "room_name": "meeting", "wait_until_answered": true});
+    let (_, error) = node.post("/twirp/livekit.SIP/CreateSIPParticipant", &request);
+    assert_eq!(error["meta"]["reason"], "trunk-untrusted", "{error}");
+    assert!(error.to_string().contains(CAUSE), "{error}");
+
+    let call = testbed.ended(1)["call_id"].take();
+    for (method, request) in [
+        ("Explain", json!({"call_id": call})),
+        ("TraceCall", json!({"call": call})),
+        ("ListTrunkHealth", json!({})),
+        ("GetHealth", json!({})),
+    ] {
+        until(method, || {
+            let (_, answer) =
+                node.post(&format!("/twirp/tandem.admin.v1.Admin/{method}"), &request);
+            answer.to_string().contains(CAUSE).then_some(())
+        });
+    }
+}
+
 /// Creates an authority in a folder, and certificates for these hosts.
 fn certificates(folder: &Path, hosts: &[(&str, &str)]) {
     let make = |arguments: &[&str]| {

@@ -3,7 +3,6 @@ use std::net::TcpStream;
 use std::sync::Arc;
 
 use rustls::{Connection, ServerConfig, ServerConnection};
-use tandem_sip_proto::Failure;
 
 /// The most octets that wait for the end of a handshake. More close the connection.
 const WAITING_BOUND: usize = 2 << 20;
@@ -73,14 +72,5 @@ impl TlsLayer {
             self.0.write_tls(unsent)?;
         }
         Ok(())
-    }
-}
-
-/// Whether a failed handshake was due to the peer's certificate.
-pub(crate) fn failure_of(error: &io::Error) -> Failure {
-    let tls = error.get_ref().and_then(|error| error.downcast_ref());
-    match tls {
-        Some(rustls::Error::InvalidCertificate(_)) => Failure::Untrusted,
-        Some(_) | None => Failure::Handshake,
     }
 }

@@ -1,6 +1,10 @@
 //! TLS: our certificates, and the authorities that we trust.
 
+mod failure;
 mod layer;
+mod names;
+mod pinned;
+mod purpose;
 mod sni;
 mod validity;
 mod verify;
@@ -12,30 +16,37 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use arc_swap::ArcSwap;
-use rustls::client::WebPkiServerVerifier;
+use rustls::client::Resumption;
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::pem::{self, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
-use rustls::sign::CertifiedKey;
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig};
 
-pub(crate) use layer::{TlsLayer, failure_of};
+pub(crate) use failure::failure_of;
+pub(crate) use layer::TlsLayer;
+use purpose::allows_client_auth;
 use sni::SniResolver;
 pub use validity::Validity;
 use verify::DomainVerifier;
 
 /// The certificate and key files for TLS, in PEM.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct TlsFiles {
-    /// Our certificate, followed by its chain. Peers that we call also get it if they request one.
+    /// Our certificate, followed by its chain. Without `client`, peers that we call get it too, if it allows that.
     pub cert: PathBuf,
     /// The key of that certificate.
     pub key: PathBuf,
     /// Authorities for the certificates of peers that connect to us. `None` accepts peers without a certificate.
     pub client_ca: Option<PathBuf>,
-    /// Authorities for the certificates of peers that we call. `None` trusts the public web authorities.
+    /// The certificate for peers that we call and that request one. It is shown whatever its extended key usage.
+    pub client: Option<CertFiles>,
+    /// Authorities for the certificates of peers that we call, or these certificates themselves. `None` trusts the public
+    /// web authorities.
     pub ca: Option<PathBuf>,
+    /// Like `ca`, but beside it or the public authorities.
+    pub extra_ca: Option<PathBuf>,
     /// Additional certificates for clients that ask for other names (SNI).
     pub others: Vec<CertFiles>,
 }
@@ -69,6 +80,14 @@ struct Current {
     server: Arc<ServerConfig>,
     client: Arc<ClientConfig>,
     certificates: Arc<SniResolver>,
+    /// Of [`TlsFiles::client`].
+    client_validity: Option<Validity>,
+}
+
+impl Current {
+    fn validities(&self) -> impl Iterator<Item = Validity> {
+        self.certificates.validities().chain(self.client_validity)
+    }
 }
 
 /// The certificates cannot be used.
@@ -129,11 +148,7 @@ impl Tls {
     pub fn reload(&self) -> Result<(), TlsError> {
         let next = read(&self.files)?;
         let now = Validity::now();
-        for ((cert, former), new) in self
-            .validities()
-            .into_iter()
-            .zip(next.certificates.validities())
-        {
+        for ((cert, former), new) in self.validities().into_iter().zip(next.validities()) {
             if new.not_after <= now && now < former.not_after {
                 return Err(TlsError::Expired {
                     cert: cert.to_owned(),
@@ -148,10 +163,10 @@ impl Tls {
     /// The file and the validity of each certificate in use.
     #[must_use]
     pub fn validities(&self) -> Vec<(&Path, Validity)> {
-        let others = self.files.others.iter().map(|other| &*other.cert);
+        let others = self.files.others.iter().chain(&self.files.client);
         std::iter::once(&*self.files.cert)
-            .chain(others)
-            .zip(self.current.load().certificates.validities())
+            .chain(others.map(|other| &*other.cert))
+            .zip(self.current.load().validities())
             .collect()
     }
 
@@ -214,30 +229,37 @@ impl fmt::Debug for Tls {
 
 fn read(files: &TlsFiles) -> Result<Current, TlsError> {
     let provider = Arc::new(ring::default_provider());
-    let certificates = Arc::new(own_certificates(files, &provider)?);
+    let load = |files| certified_key(files, &provider);
+    let default_files = files.default_cert();
+    let default = load(&default_files)?;
+    let others = files.others.iter().map(load);
+    let all = std::iter::once(Ok(Arc::clone(&default))).chain(others);
+    let certificates = Arc::new(SniResolver(all.collect::<Result<_, _>>()?));
+    let named = files.client.as_ref().map(load).transpose()?;
+    let client_validity = named
+        .as_ref()
+        .and_then(|key| Validity::of(key.cert.first()?));
+    // A server that only requests a certificate accepts a client without one, but not a client with an unfit one.
+    let shown = named.or_else(|| allows_client_auth(&default.cert).then_some(default));
     Ok(Current {
         server: Arc::new(server(files, &provider, Arc::clone(&certificates))?),
-        client: Arc::new(client(files, &provider)?),
+        client: Arc::new(client(files, &provider, shown)?),
         certificates,
+        client_validity,
     })
 }
 
-fn own_certificates(
-    files: &TlsFiles,
-    provider: &Arc<CryptoProvider>,
-) -> Result<SniResolver, TlsError> {
-    let cert_files = files.default_cert();
-    let all = std::iter::once(&cert_files).chain(&files.others);
-    let certified = |cert_files: &CertFiles| {
-        let (chain, key) = pair(cert_files)?;
-        let certified = CertifiedKey::from_der(chain, key, provider);
-        certified
-            .map(Arc::new)
-            .map_err(|source| pair_fault(cert_files, source))
-    };
-    all.map(certified)
-        .collect::<Result<_, TlsError>>()
-        .map(SniResolver)
+fn certified_key(
+    files: &CertFiles,
+    provider: &CryptoProvider,
+) -> Result<Arc<CertifiedKey>, TlsError> {
+    let key = PrivateKeyDer::from_pem_file(&files.key).map_err(|source| TlsError::File {
+        file: files.key.clone(),
+        source,
+    })?;
+    CertifiedKey::from_der(certificates(&files.cert)?, key, provider)
+        .map(Arc::new)
+        .map_err(|source| pair_fault(files, source))
 }
 
 fn server(
@@ -262,37 +284,41 @@ fn server(
     Ok(builder.with_cert_resolver(certificates))
 }
 
-fn client(files: &TlsFiles, provider: &Arc<CryptoProvider>) -> Result<ClientConfig, TlsError> {
-    let cert_files = files.default_cert();
-    let to_error = |source| pair_fault(&cert_files, source);
-    let roots = match &files.ca {
-        Some(file) => authorities(file)?,
-        None => RootCertStore {
-            roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
-        },
-    };
-    let verifier =
-        WebPkiServerVerifier::builder_with_provider(Arc::new(roots), Arc::clone(provider)).build();
-    let in_use = files.ca.as_deref().unwrap_or(Path::new("the web's roots"));
-    let verifier = verifier.map_err(|error| no_authority(in_use, error))?;
-    let (chain, key) = pair(&cert_files)?;
-    ClientConfig::builder_with_provider(Arc::clone(provider))
+fn client(
+    files: &TlsFiles,
+    provider: &Arc<CryptoProvider>,
+    shown: Option<Arc<CertifiedKey>>,
+) -> Result<ClientConfig, TlsError> {
+    let builder = ClientConfig::builder_with_provider(Arc::clone(provider))
         .with_safe_default_protocol_versions()
-        .map_err(to_error)?
+        .map_err(|source| pair_fault(&files.default_cert(), source))?
         .dangerous()
-        .with_custom_certificate_verifier(Arc::new(DomainVerifier(verifier)))
-        .with_client_auth_cert(chain, key)
-        .map_err(to_error)
+        .with_custom_certificate_verifier(Arc::new(verifier(files, provider)?));
+    let mut config = match shown {
+        Some(key) => builder.with_client_cert_resolver(Arc::new(SingleCertAndKey::from(key))),
+        None => builder.with_no_client_auth(),
+    };
+    // A resumed session shows no certificate, so it would outlast the end of that certificate's validity.
+    config.resumption = Resumption::disabled();
+    Ok(config)
 }
 
-type Pair = (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>);
-
-fn pair(files: &CertFiles) -> Result<Pair, TlsError> {
-    let key = PrivateKeyDer::from_pem_file(&files.key).map_err(|source| TlsError::File {
-        file: files.key.clone(),
-        source,
-    })?;
-    Ok((certificates(&files.cert)?, key))
+fn verifier(files: &TlsFiles, provider: &CryptoProvider) -> Result<DomainVerifier, TlsError> {
+    let mut verifier = DomainVerifier::new(provider.signature_verification_algorithms);
+    if files.ca.is_none() {
+        verifier.trust_public_cas();
+    }
+    for file in files.ca.iter().chain(&files.extra_ca) {
+        let trusted = certificates(file)?;
+        if trusted.is_empty() {
+            return Err(no_authority(file, "it has no certificate"));
+        }
+        trusted
+            .into_iter()
+            .try_for_each(|certificate| verifier.trust(certificate))
+            .map_err(|error| no_authority(file, error))?;
+    }
+    Ok(verifier)
 }
 
 fn pair_fault(files: &CertFiles, source: rustls::Error) -> TlsError {

@@ -1,18 +1,58 @@
-use std::sync::Arc;
-
-use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
+use rustls::crypto::{
+    WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature,
+    verify_tls13_signature_with_raw_key,
+};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::{CertificateError, DigitallySignedStruct, Error, SignatureScheme};
-use tandem_sip_proto::Uri;
+use rustls::server::ParsedCertificate;
+use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
 use webpki::EndEntityCert;
+
+use super::names::sip_domain;
+use super::pinned::PinnedCertificate;
 
 /// Verifies that a certificate is valid for the requested domain (RFC 5922 §7).
 ///
 /// If the certificate has a `sip` URI, that decides; otherwise a DNS name or an IP address does. DNS names may have `*`
 /// as the first label: RFC 5922 forbids that, but certificates of providers have it.
 #[derive(Debug)]
-pub(super) struct DomainVerifier(pub(super) Arc<WebPkiServerVerifier>);
+pub(super) struct DomainVerifier {
+    roots: RootCertStore,
+    pinned: Vec<PinnedCertificate>,
+    algorithms: WebPkiSupportedAlgorithms,
+}
+
+impl DomainVerifier {
+    /// Trusts nobody yet.
+    pub(super) fn new(algorithms: WebPkiSupportedAlgorithms) -> Self {
+        Self {
+            roots: RootCertStore::empty(),
+            pinned: Vec::new(),
+            algorithms,
+        }
+    }
+
+    pub(super) fn trust_public_cas(&mut self) {
+        self.roots
+            .extend(webpki_roots::TLS_SERVER_ROOTS.iter().cloned());
+    }
+
+    /// Trusts a certificate itself, and those that it signs if it is a CA.
+    pub(super) fn trust(&mut self, certificate: CertificateDer<'static>) -> Result<(), Error> {
+        let pinned = PinnedCertificate::new(&certificate);
+        // webpki lets every root sign, so the key of a PBX could otherwise vouch for the name of a carrier.
+        if pinned.as_ref().is_none_or(|pinned| pinned.is_ca) {
+            self.roots.add(certificate)?;
+        }
+        self.pinned.extend(pinned);
+        Ok(())
+    }
+
+    fn pinned(&self, certificate: &CertificateDer<'_>) -> Option<&PinnedCertificate> {
+        self.pinned.iter().find(|pinned| pinned.der == *certificate)
+    }
+}
 
 impl ServerCertVerifier for DomainVerifier {
     fn verify_server_cert(
@@ -20,31 +60,29 @@ impl ServerCertVerifier for DomainVerifier {
         end_entity: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
         name: &ServerName<'_>,
-        ocsp: &[u8],
+        _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let by_dns_name = self
-            .0
-            .verify_server_cert(end_entity, intermediates, name, ocsp, now);
-        // The chain is checked before the name, so any other error means that the chain is invalid.
-        if let Err(error) = &by_dns_name
-            && !is_name_mismatch(error)
-        {
-            return by_dns_name;
+        if let Some(pinned) = self.pinned(end_entity) {
+            pinned.verify(name, now)?;
+            return Ok(ServerCertVerified::assertion());
         }
+        let parsed = ParsedCertificate::try_from(end_entity)?;
+        verify_server_cert_signed_by_trust_anchor(
+            &parsed,
+            &self.roots,
+            intermediates,
+            now,
+            self.algorithms.all,
+        )?;
         let domains = sip_domains(end_entity);
+        let is_requested = |domain: &String| domain.eq_ignore_ascii_case(&name.to_str());
         if domains.is_empty() {
-            return by_dns_name;
+            verify_server_name(&parsed, name)?;
+        } else if !domains.iter().any(is_requested) {
+            return Err(CertificateError::NotValidForName.into());
         }
-        let requested = name.to_str();
-        if domains
-            .iter()
-            .any(|domain| domain.eq_ignore_ascii_case(&requested))
-        {
-            Ok(ServerCertVerified::assertion())
-        } else {
-            Err(CertificateError::NotValidForName.into())
-        }
+        Ok(ServerCertVerified::assertion())
     }
 
     fn verify_tls12_signature(
@@ -53,7 +91,10 @@ impl ServerCertVerifier for DomainVerifier {
         cert: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.0.verify_tls12_signature(message, cert, signed)
+        match self.pinned(cert) {
+            Some(pinned) => pinned.verify_tls12_signature(message, signed, &self.algorithms),
+            None => verify_tls12_signature(message, cert, signed, &self.algorithms),
+        }
     }
 
     fn verify_tls13_signature(
@@ -62,34 +103,26 @@ impl ServerCertVerifier for DomainVerifier {
         cert: &CertificateDer<'_>,
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.0.verify_tls13_signature(message, cert, signed)
+        match self.pinned(cert) {
+            Some(pinned) => {
+                verify_tls13_signature_with_raw_key(message, &pinned.key, signed, &self.algorithms)
+            }
+            None => verify_tls13_signature(message, cert, signed, &self.algorithms),
+        }
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.supported_verify_schemes()
+        self.algorithms.supported_schemes()
     }
 }
 
-fn is_name_mismatch(error: &Error) -> bool {
-    matches!(
-        error,
-        Error::InvalidCertificate(
-            CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. }
-        )
-    )
-}
-
-/// The domains in `sip` URIs without a user (RFC 5922 §7.1).
 fn sip_domains(certificate: &CertificateDer<'_>) -> Vec<String> {
-    let Ok(certificate) = EndEntityCert::try_from(certificate) else {
-        return Vec::new();
-    };
-    certificate
-        .valid_uri_names()
-        .filter_map(|text| {
-            let uri = Uri::parse(text.as_bytes()).ok()?;
-            let is_domain = uri.scheme().eq_ignore_ascii_case(b"sip") && uri.user().is_empty();
-            is_domain.then(|| String::from_utf8_lossy(uri.host()).into_owned())
+    EndEntityCert::try_from(certificate)
+        .map(|certificate| {
+            certificate
+                .valid_uri_names()
+                .filter_map(sip_domain)
+                .collect()
         })
-        .collect()
+        .unwrap_or_default()
 }

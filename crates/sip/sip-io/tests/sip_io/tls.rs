@@ -68,9 +68,7 @@ impl Files {
         TlsFiles {
             cert: self.cert.clone(),
             key: self.key.clone(),
-            client_ca: None,
-            ca: None,
-            others: Vec::new(),
+            ..TlsFiles::default()
         }
     }
 
@@ -376,9 +374,7 @@ fn tls_listener_without_certificate() {
     let error = Tls::load(TlsFiles {
         cert: none.clone(),
         key: none,
-        client_ca: None,
-        ca: None,
-        others: Vec::new(),
+        ..TlsFiles::default()
     });
     let error = error.expect_err("no file");
     assert!(

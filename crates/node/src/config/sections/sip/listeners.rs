@@ -92,8 +92,8 @@ pub struct SipTls {
     /// Port for Via and Contact, if peers reach these listeners under another one, as with `docker run -p`.
     #[schemars(range(min = 1, max = 65_535))]
     pub advertised_port: Option<u16>,
-    /// This node's certificate chain, leaf first. Servers that it calls also receive it if they request a certificate.
-    /// Required, unless the node gets one for `public.domain`.
+    /// This node's certificate chain, leaf first. Servers that it calls also receive it, if they request a certificate and its
+    /// extended key usage allows that. Required, unless the node gets one for `public.domain`.
     #[schemars(length(min = 1))]
     pub cert: PathBuf,
     /// Key of this certificate.
@@ -102,9 +102,18 @@ pub struct SipTls {
     /// CA that signs the certificates of callers; without it, callers need none.
     #[schemars(length(min = 1))]
     pub client_ca: Option<PathBuf>,
-    /// CA that signs the certificates of called servers; by default the public CAs.
+    /// Certificate chain for called servers that request one, in place of `cert`. It is shown whatever its extended key usage.
+    #[schemars(length(min = 1))]
+    pub client_cert: Option<PathBuf>,
+    /// Key of `client_cert`.
+    #[schemars(length(min = 1))]
+    pub client_key: Option<PathBuf>,
+    /// CAs that sign the certificates of called servers, or these certificates themselves; by default the public CAs.
     #[schemars(length(min = 1))]
     pub ca: Option<PathBuf>,
+    /// Private CAs or certificates of called servers, which are trusted beside the public CAs or those in `ca`.
+    #[schemars(length(min = 1))]
+    pub extra_ca: Option<PathBuf>,
     /// Further certificates, selected by the server name that a caller requests (SNI); other callers receive `cert`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<SipCertificate>,

@@ -5,13 +5,20 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::thread::JoinHandle;
 
-use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, SanType};
+use rcgen::{
+    BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
+    SanType, date_time_ymd,
+};
 use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::server::WebPkiClientVerifier;
-use rustls::{RootCertStore, ServerConfig, ServerConnection, StreamOwned};
-use tandem_sip_io::{Tls, TlsFiles};
-use tandem_sip_proto::{Failure, Invitation, Transport, UacPolicy};
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
+use rustls::version::{TLS12, TLS13};
+use rustls::{
+    RootCertStore, ServerConfig, ServerConnection, StreamOwned, SupportedProtocolVersion,
+};
+use tandem_sip_io::{CertFiles, Tls, TlsFiles};
+use tandem_sip_proto::{Failure, Invitation, TlsFailure, Transport, UacPolicy};
 use tandem_test_kit::TIMEOUT;
 
 use crate::outbound::peer::{over_stream, over_stream_until, over_udp};
@@ -34,6 +41,8 @@ impl Authority {
         let folder = tempfile::tempdir().expect("a folder");
         let mut params = CertificateParams::new(Vec::new()).expect("no names");
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        let name = folder.path().display().to_string();
+        params.distinguished_name.push(DnType::CommonName, name);
         let key = KeyPair::generate().expect("a key");
         let cert = params.self_signed(&key).expect("a certificate");
         std::fs::write(folder.path().join("ca.pem"), cert.pem()).expect("written");
@@ -55,20 +64,31 @@ impl Authority {
     fn identity(&self, names: &[SanType]) -> Identity {
         let mut params = CertificateParams::new(Vec::new()).expect("no names");
         params.subject_alt_names = names.to_vec();
+        self.sign(&params)
+    }
+
+    fn sign(&self, params: &CertificateParams) -> Identity {
         let key = KeyPair::generate().expect("a key");
         let cert = params.signed_by(&key, &self.issuer).expect("signed");
         (cert.pem(), key.serialize_pem())
     }
 
-    fn tls(&self) -> Tls {
-        let files = TlsFiles {
+    fn write(&self, name: &str, text: &str) -> PathBuf {
+        std::fs::write(self.file(name), text).expect("written");
+        self.file(name)
+    }
+
+    fn files(&self) -> TlsFiles {
+        TlsFiles {
             cert: self.file("cert.pem"),
             key: self.file("key.pem"),
-            client_ca: None,
             ca: Some(self.file("ca.pem")),
-            others: Vec::new(),
-        };
-        Tls::load(files).expect("they fit each other")
+            ..TlsFiles::default()
+        }
+    }
+
+    fn tls(&self) -> Tls {
+        Tls::load(self.files()).expect("they fit each other")
     }
 
     fn caller(&self) -> UacHandle {
@@ -200,21 +220,226 @@ fn certificate_names() {
         requests.join().expect("it was called");
         caller.end();
     }
-    let refused: [(&Authority, &[SanType]); 4] = [
-        (&authority, &[dns("other.example.com")]),
-        (&authority, &[dns("*.example.org"), dns("example.com")]),
-        (&authority, &[dns(NAME), uri("sip:other.example.com")]),
-        (&stranger, &[dns(NAME)]),
+    let wrong_name = TlsFailure::WrongName;
+    let refused: [(&Authority, &[SanType], TlsFailure); 4] = [
+        (&authority, &[dns("other.example.com")], wrong_name),
+        (
+            &authority,
+            &[dns("*.example.org"), dns("example.com")],
+            wrong_name,
+        ),
+        (
+            &authority,
+            &[dns(NAME), uri("sip:other.example.com")],
+            wrong_name,
+        ),
+        (&stranger, &[dns(NAME)], TlsFailure::UnknownCa),
     ];
-    for (signer, names) in refused {
+    for (signer, names, cause) in refused {
         let caller = authority.caller();
         let (peer, requests) = callee(&signer.identity(names), 1, None);
         caller.call(vec![caller.flow_to(Transport::Tls, peer, NAME)]);
         let outcome = caller.outcome();
-        assert_eq!(outcome, Report::Failed(Failure::Untrusted), "{names:?}");
+        assert_eq!(outcome, failed(cause), "{names:?}");
         assert!(requests.join().is_err(), "no request: {names:?}");
         caller.end();
     }
+}
+
+fn failed(cause: TlsFailure) -> Report {
+    Report::Failed(Failure::Tls(cause))
+}
+
+/// The outcome of a call to a busy server with this name.
+fn call_busy(files: TlsFiles, config: Arc<ServerConfig>, name: &str) -> Report {
+    let caller = UacHandle::over(&[Transport::Tls], Some(Tls::load(files).expect("loaded")));
+    let listener = TcpListener::bind("127.0.0.1:0").expect("bound");
+    let local = listener.local_addr().expect("an address");
+    let server = std::thread::spawn(move || {
+        let mut stream = accept(&listener, &config);
+        if stream.conn.complete_io(&mut stream.sock).is_ok() {
+            over_stream(&mut stream, 486, local);
+        }
+        // An early close would reset the connection, and the caller might not read the alert.
+        stream
+    });
+    caller.call(vec![caller.flow_to(Transport::Tls, local, name)]);
+    let outcome = caller.outcome();
+    server.join().expect("it ends");
+    caller.end();
+    outcome
+}
+
+/// A server that signs its handshake with this key, even if its certificate has another.
+fn server_with(
+    version: &'static SupportedProtocolVersion,
+    identity: &Identity,
+) -> Arc<ServerConfig> {
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let cert = rustls::pki_types::CertificateDer::from_pem_slice(identity.0.as_bytes());
+    let key = PrivateKeyDer::from_pem_slice(identity.1.as_bytes()).expect("a key");
+    let key = provider.key_provider.load_private_key(key).expect("usable");
+    let certified = CertifiedKey::new(vec![cert.expect("a certificate")], key);
+    let config = ServerConfig::builder_with_provider(provider)
+        .with_protocol_versions(&[version])
+        .expect("a version")
+        .with_no_client_auth()
+        .with_cert_resolver(Arc::new(SingleCertAndKey::from(certified)));
+    Arc::new(config)
+}
+
+fn params(change: impl FnOnce(&mut CertificateParams)) -> CertificateParams {
+    let mut params = CertificateParams::new([NAME.to_owned()]).expect("a name");
+    change(&mut params);
+    params
+}
+
+/// Marked as a CA, as by `openssl req -x509`.
+fn self_signed(change: fn(&mut CertificateParams)) -> Identity {
+    let mut params = params(change);
+    params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let key = KeyPair::generate().expect("a key");
+    let cert = params.self_signed(&key).expect("signed");
+    (cert.pem(), key.serialize_pem())
+}
+
+fn expire(params: &mut CertificateParams) {
+    params.not_after = date_time_ymd(2020, 1, 1);
+}
+
+fn postdate(params: &mut CertificateParams) {
+    params.not_before = date_time_ymd(2200, 1, 1);
+}
+
+#[test]
+fn pinned_certificate_counts_for_its_names_while_it_is_valid() {
+    let authority = Authority::new();
+    let plain = self_signed(|_| {});
+    let common_name = self_signed(|params| {
+        params.subject_alt_names.clear();
+        params.distinguished_name.push(DnType::CommonName, NAME);
+    });
+    let several = self_signed(|params| {
+        let address = SanType::IpAddress([127, 0, 0, 1].into());
+        params.subject_alt_names = vec![dns("*.example.com"), address];
+    });
+    let other_key = (plain.0.clone(), several.1.clone());
+    for version in [&TLS12, &TLS13] {
+        for (identity, name, outcome) in [
+            (&plain, NAME, Report::Refused(486)),
+            (&common_name, NAME, Report::Refused(486)),
+            (&several, NAME, Report::Refused(486)),
+            (&several, "127.0.0.1", Report::Refused(486)),
+            (&several, "a.b.example.com", failed(TlsFailure::WrongName)),
+            (&plain, "other.example.com", failed(TlsFailure::WrongName)),
+            (&self_signed(expire), NAME, failed(TlsFailure::Expired)),
+            (
+                &self_signed(postdate),
+                NAME,
+                failed(TlsFailure::NotYetValid),
+            ),
+            (&other_key, NAME, failed(TlsFailure::BadCertificate)),
+        ] {
+            let files = TlsFiles {
+                ca: Some(authority.write("pinned.pem", &identity.0)),
+                ..authority.files()
+            };
+            let server = server_with(version, identity);
+            assert_eq!(call_busy(files, server, name), outcome, "{version:?}");
+        }
+    }
+}
+
+#[test]
+fn pinned_server_certificate_signs_no_others() {
+    let authority = Authority::new();
+    let of_pbx = params(|params| params.is_ca = IsCa::ExplicitNoCa);
+    let key = KeyPair::generate().expect("a key");
+    let pinned = of_pbx.self_signed(&key).expect("signed").pem();
+    let files = TlsFiles {
+        extra_ca: Some(authority.write("pinned.pem", &pinned)),
+        ..authority.files()
+    };
+    let pbx = Authority {
+        issuer: Issuer::new(of_pbx, key),
+        ..Authority::new()
+    };
+    let server = server(&pbx.identity(&[dns(NAME)]), None);
+    assert_eq!(
+        call_busy(files, server, NAME),
+        failed(TlsFailure::UnknownCa)
+    );
+}
+
+#[test]
+fn extra_ca_adds_to_the_others() {
+    let [first, extra] = [(); 2].map(|()| Authority::new());
+    for (ca, signer) in [
+        (first.files().ca, &first),
+        (first.files().ca, &extra),
+        (None, &extra),
+    ] {
+        let files = TlsFiles {
+            ca,
+            extra_ca: extra.files().ca,
+            ..first.files()
+        };
+        let server = server(&signer.identity(&[dns(NAME)]), None);
+        assert_eq!(call_busy(files, server, NAME), Report::Refused(486));
+    }
+}
+
+#[test]
+fn faults_of_certificates_are_named() {
+    let authority = Authority::new();
+    let for_clients = params(|params| {
+        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
+    });
+    for (identity, cause) in [
+        (authority.sign(&params(expire)), TlsFailure::Expired),
+        (authority.sign(&params(postdate)), TlsFailure::NotYetValid),
+        (authority.sign(&for_clients), TlsFailure::BadCertificate),
+        (self_signed(|_| {}), TlsFailure::UnknownCa),
+    ] {
+        let outcome = call_busy(authority.files(), server(&identity, None), NAME);
+        assert_eq!(outcome, failed(cause));
+    }
+}
+
+#[test]
+fn certificate_only_for_servers_is_not_shown() {
+    let authority = Authority::new();
+    let client = authority.identity(&[dns("node.example.com")]);
+    let for_servers = authority.sign(&params(|params| {
+        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    }));
+    authority.write("cert.pem", &for_servers.0);
+    authority.write("key.pem", &for_servers.1);
+
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let verifier =
+        WebPkiClientVerifier::builder_with_provider(authority.roots(), Arc::clone(&provider))
+            .allow_unauthenticated()
+            .build();
+    let requiring = server(&for_servers, Some(authority.roots()));
+    let requesting = ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .expect("versions")
+        .with_client_cert_verifier(verifier.expect("a verifier"))
+        .with_cert_resolver(Arc::clone(&requiring.cert_resolver));
+    let outcome = call_busy(authority.files(), Arc::new(requesting), NAME);
+    assert_eq!(outcome, Report::Refused(486));
+    let outcome = call_busy(authority.files(), Arc::clone(&requiring), NAME);
+    assert_eq!(outcome, failed(TlsFailure::ClientRejected));
+
+    let named = TlsFiles {
+        client: Some(CertFiles {
+            cert: authority.write("client.pem", &client.0),
+            key: authority.write("client.key", &client.1),
+        }),
+        ..authority.files()
+    };
+    assert_eq!(call_busy(named, requiring, NAME), Report::Refused(486));
 }
 
 #[test]
@@ -272,7 +497,7 @@ fn client_certificate() {
     caller.call(vec![caller.flow_to(Transport::Tls, peer, NAME)]);
     assert!(matches!(
         caller.outcome(),
-        Report::Failed(Failure::Handshake | Failure::Unreachable)
+        Report::Failed(Failure::Tls(TlsFailure::ClientRejected) | Failure::Unreachable)
     ));
     caller.end();
 }
@@ -286,7 +511,7 @@ fn reloaded_authorities() {
     let identity = new.identity(&[dns(NAME)]);
     let (peer, _) = callee(&identity, 1, None);
     caller.call(vec![caller.flow_to(Transport::Tls, peer, NAME)]);
-    assert_eq!(caller.outcome(), Report::Failed(Failure::Untrusted));
+    assert_eq!(caller.outcome(), failed(TlsFailure::UnknownCa));
     std::fs::copy(new.file("ca.pem"), old.file("ca.pem")).expect("copied");
     tls.reload().expect("reloaded");
     let (peer, requests) = callee(&identity, 1, None);
@@ -306,7 +531,7 @@ fn silent_handshake_times_out() {
     let silent = TcpListener::bind("127.0.0.1:0").expect("bound");
     let address = silent.local_addr().expect("an address");
     caller.call(vec![caller.flow_to(Transport::Tls, address, NAME)]);
-    assert_eq!(caller.outcome(), Report::Failed(Failure::Handshake));
+    assert_eq!(caller.outcome(), failed(TlsFailure::NoResponse));
     caller.end();
 }
 

@@ -1,0 +1,117 @@
+//! Certificates that the operator trusts as they are, such as the self-signed one of a PBX.
+//!
+//! webpki refuses many of these: they are marked as a CA, have their name only in the CN, or are X.509 version 1.
+
+use std::net::IpAddr;
+use std::time::{Duration, UNIX_EPOCH};
+
+use rustls::client::danger::HandshakeSignatureValid;
+use rustls::crypto::WebPkiSupportedAlgorithms;
+use rustls::pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
+use rustls::{CertificateError, DigitallySignedStruct, Error};
+use webpki::RawPublicKeyEntity;
+use x509_parser::certificate::X509Certificate;
+use x509_parser::extensions::GeneralName;
+
+use super::Validity;
+use super::names::{covers, sip_domain};
+
+/// A certificate in a file of CAs, for the case that a server shows this very one.
+#[derive(Debug)]
+pub(super) struct PinnedCertificate {
+    pub(super) der: CertificateDer<'static>,
+    pub(super) key: SubjectPublicKeyInfoDer<'static>,
+    /// Whether it may also vouch for other certificates.
+    pub(super) is_ca: bool,
+    /// Domains and addresses, from the SAN and the CN.
+    names: Vec<String>,
+    validity: Validity,
+}
+
+impl PinnedCertificate {
+    /// `None` if the certificate is malformed.
+    pub(super) fn new(der: &CertificateDer<'static>) -> Option<Self> {
+        let (_, certificate) = x509_parser::parse_x509_certificate(der).ok()?;
+        // Old roots have no extensions.
+        let is_ca = match certificate.basic_constraints().ok()? {
+            Some(constraints) => constraints.value.ca,
+            None => certificate.subject() == certificate.issuer(),
+        };
+        Some(Self {
+            der: der.clone(),
+            key: certificate.public_key().raw.to_vec().into(),
+            is_ca,
+            names: names(&certificate),
+            validity: Validity::of(der)?,
+        })
+    }
+
+    pub(super) fn verify(
+        &self,
+        name: &ServerName<'_>,
+        now: UnixTime,
+    ) -> Result<(), CertificateError> {
+        let now = UNIX_EPOCH + Duration::from_secs(now.as_secs());
+        if now > self.validity.not_after {
+            Err(CertificateError::Expired)
+        } else if now < self.validity.not_before {
+            Err(CertificateError::NotValidYet)
+        } else if self.names.iter().any(|own| covers(own, name)) {
+            Ok(())
+        } else {
+            Err(CertificateError::NotValidForName)
+        }
+    }
+
+    /// rustls can verify a signature with a bare key only for TLS 1.3. In TLS 1.2, a scheme may stand for several curves.
+    pub(super) fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        signed: &DigitallySignedStruct,
+        algorithms: &WebPkiSupportedAlgorithms,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        let key =
+            RawPublicKeyEntity::try_from(&self.key).map_err(|_| CertificateError::BadEncoding)?;
+        algorithms
+            .mapping
+            .iter()
+            .filter(|(scheme, _)| *scheme == signed.scheme)
+            .flat_map(|(_, algorithms)| *algorithms)
+            .find_map(|algorithm| {
+                key.verify_signature(*algorithm, message, signed.signature())
+                    .ok()
+            })
+            .map(|()| HandshakeSignatureValid::assertion())
+            .ok_or(CertificateError::BadSignature.into())
+    }
+}
+
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "no other kind of name can be called"
+)]
+fn names(certificate: &X509Certificate<'_>) -> Vec<String> {
+    let common_names = certificate
+        .subject()
+        .iter_common_name()
+        .filter_map(|name| name.as_str().ok().map(str::to_owned));
+    let extension = certificate.subject_alternative_name().ok().flatten();
+    extension
+        .iter()
+        .flat_map(|extension| &extension.value.general_names)
+        .filter_map(|name| match name {
+            GeneralName::DNSName(name) => Some((*name).to_owned()),
+            GeneralName::URI(uri) => sip_domain(uri),
+            GeneralName::IPAddress(octets) => address(octets).map(|ip| ip.to_string()),
+            _ => None,
+        })
+        .chain(common_names)
+        .collect()
+}
+
+fn address(octets: &[u8]) -> Option<IpAddr> {
+    <[u8; 4]>::try_from(octets)
+        .map(IpAddr::from)
+        .or_else(|_| <[u8; 16]>::try_from(octets).map(IpAddr::from))
+        .ok()
+}
