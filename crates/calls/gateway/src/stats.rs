@@ -1,7 +1,8 @@
 //! Feeds the metrics by trunk, by agent and by application.
 
-use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{Blame, DispatchRuleId, TrunkId};
+use tandem_call_log::{CallRecord, CarrierCheck, Direction};
+use tandem_model::{Blame, DispatchRuleId, ReasonCode};
+use tandem_outbound::OutboundRequest;
 use tandem_telemetry::instruments::{self, AgentSeries, TrunkSeries};
 
 /// Counts an ended call for its agent and its trunk, if it has them. The statistics come from the complete record, so that metrics and
@@ -29,9 +30,10 @@ pub(crate) fn count_attempt(record: &CallRecord) {
 
 /// Counts the attempt at a trunk that a call leaves for the next one of its route set. The call may go on for an hour, so
 /// this does not wait for its record.
-pub(crate) fn count_failed_attempt(trunk: Option<&TrunkId>) {
-    if let Some(trunk) = trunk {
+pub(crate) fn count_failed_attempt(request: &OutboundRequest, reason: ReasonCode) {
+    if let Some(trunk) = &request.dial.trunk_id {
         TrunkSeries::outbound(trunk).ended_unanswered(Blame::Carrier);
+        CarrierCheck::new(request.call.project(), trunk.as_str()).count_attempt(reason);
     }
 }
 

@@ -8,9 +8,10 @@
 //! the whole cluster, and must be awaited. The `admit_` functions count it without waiting, so a SIP thread can call
 //! them. An *attempt* is the try of one trunk of a route set.
 
-use tandem_call_log::DialAttempt;
+use tandem_call_log::{CarrierCheck, DialAttempt};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{CallId, InboundTrunk, ReasonCode};
+use tandem_health::{Check, Incident};
+use tandem_model::{CallId, InboundTrunk, ProjectId, ReasonCode, TrunkId};
 use tandem_outbound::toll::{
     OperatorCarrier, TollPolicy, inbound_budgets, status_of, takes_header,
 };
@@ -50,7 +51,9 @@ pub(crate) async fn reserve_attempt(
 /// Takes over a call that another gateway has counted for its owner, so that only its next trunk counts it again.
 pub(crate) fn adopt(plane: &ControlPlane, usage: &Usage, request: &OutboundRequest) {
     let mut budgets = TollPolicy::of_request(request, &plane.cluster_catalog()).budgets();
-    budgets.retain(|budget| !matches!(budget.owner, QuotaOwner::Trunk(_)));
+    if !request.repeats_invite() {
+        budgets.retain(|budget| !matches!(budget.owner, QuotaOwner::Trunk(_)));
+    }
     usage.adopt(&request.call, &budgets);
 }
 
@@ -120,6 +123,7 @@ pub(crate) fn admit_inbound(
     let admitted = budgets.and_then(|budgets| services.usage.admit(call, &budgets));
     admitted.map_err(|denied| {
         instruments::call_limited(denied.reason.code());
+        raise_check(call.project(), trunk.map(|trunk| &trunk.id), &denied);
         // Without Retry-After, with which a provider would pause its other trunks to this node too (RFC 3261 §21.5.4).
         Refused::new(status_of(&denied), denied.reason)
     })
@@ -213,6 +217,11 @@ fn note_destinations(
 
 pub(crate) fn record_refusal(plane: &ControlPlane, request: &OutboundRequest, denied: &Denied) {
     report(&request.call, &request.owner, denied);
+    raise_check(
+        request.call.project(),
+        request.dial.trunk_id.as_ref(),
+        denied,
+    );
     record_unplaced(plane, request, denied.reason, Vec::new());
 }
 
@@ -224,7 +233,7 @@ pub(crate) fn record_unplaced(
     attempts: Vec<DialAttempt>,
 ) {
     // The gateway that has passed the call on still has it.
-    if request.earlier_attempts().is_some() {
+    if request.earlier.is_some() {
         return;
     }
     let mut entry = record::unplaced(request);
@@ -241,6 +250,23 @@ pub(crate) fn record_unplaced(
             record.reason = Some(reason);
             count_attempt(record);
         });
+}
+
+/// Tells the health checks of a call that the quota of its project or of its trunk has refused.
+fn raise_check(project: ProjectId, trunk: Option<&TrunkId>, denied: &Denied) {
+    if denied.is_by_quota_of(&QuotaOwner::Project(project)) {
+        Incident::new(Check::ProjectLimitReached, "")
+            .in_project(project)
+            .raise(format_args!(
+                "calls were refused with {}: {denied}",
+                denied.reason
+            ));
+    } else if let Some(trunk) = trunk
+        && denied.is_by_quota_of(&QuotaOwner::Trunk(trunk.clone()))
+    {
+        CarrierCheck::new(project, trunk.as_str())
+            .count_call(denied.reason, format_args!("The {denied}"));
+    }
 }
 
 fn report(call: &CallId, owner: &CallOwner, denied: &Denied) {

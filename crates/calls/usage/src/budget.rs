@@ -118,3 +118,12 @@ pub struct Denied {
     /// Names the limit and its owner. Has no phone number, so it may be logged.
     pub text: String,
 }
+
+impl Denied {
+    /// Whether a quota of this owner is used up.
+    #[must_use]
+    pub fn is_by_quota_of(&self, owner: &QuotaOwner) -> bool {
+        self.text
+            .starts_with(&format!("{owner} has reached its limit "))
+    }
+}

@@ -9,9 +9,11 @@ use tandem_test_kit::{Phone, until};
 
 use crate::cluster::Cluster;
 use crate::commands::User;
+use crate::explain::CallProbe;
 use crate::hostile::ended;
 use crate::metrics::value;
 use crate::support::{Node, write_node_config};
+use crate::trunkless::serve_with;
 use crate::twiml::{Application, rule};
 
 /// The first problem of a check, if it has one.
@@ -115,6 +117,105 @@ fn limit_of_connections_is_critical_only_for_a_carrier() {
         problem(&node, "carrier-turned-away")
     });
     assert_eq!(raised["severity"], "critical");
+}
+
+const NUMBER: &str = "+15105550100";
+const CARRIER: &str = "127.0.0.9";
+
+/// A node with the inbound trunk `carrier`, which lists [`CARRIER`] and has these further fields.
+fn node_with_trunk(folder: &std::path::Path, mut trunk: Value) -> Node {
+    let node = serve_with(folder, "");
+    trunk["name"] = json!("carrier");
+    trunk["numbers"] = json!([NUMBER]);
+    if trunk["allowed_addresses"].is_null() {
+        trunk["allowed_addresses"] = json!([CARRIER]);
+    }
+    node.sip_api("CreateSIPInboundTrunk", &json!({"trunk": trunk}));
+    let rule = json!({"rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}}});
+    node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
+    node
+}
+
+/// Calls these numbers from an address, 20 times in all, which is enough for each of three SIP threads to judge.
+fn call_from(node: &Node, source: &str, numbers: &[&str]) {
+    let probe = CallProbe::at(source);
+    for number in numbers.iter().cycle().take(20) {
+        let id = rand::random::<u64>().to_string();
+        probe.call(node.sip, "+14155550111", number, &id);
+    }
+}
+
+fn await_problem(node: &Node, check: &str, part: &str) {
+    until(part, || {
+        let (_, health) = node.post("/twirp/tandem.admin.v1.Admin/GetHealth", &json!({}));
+        let has_part = |one: &Value| one["text"].as_str().is_some_and(|text| text.contains(part));
+        let mut problems = health["problems"].as_array()?.iter();
+        problems
+            .any(|one| one["check"] == check && has_part(one))
+            .then_some(())
+    });
+}
+
+#[test]
+fn carrier_is_named_and_scanner_is_not() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = node_with_trunk(folder.path(), json!({}));
+    call_from(
+        &node,
+        "127.0.0.10",
+        &["100", "0049301", "9011441", "200", "300", "400", NUMBER],
+    );
+    assert_eq!(problem(&node, "carrier-failing"), None);
+
+    call_from(&node, CARRIER, &["+15105550199"]);
+    await_problem(
+        &node,
+        "carrier-failing",
+        "trunk carrier: calls have failed with no-trunk",
+    );
+    call_from(&node, "127.0.0.11", &[NUMBER]);
+    await_problem(&node, "carrier-failing", "come from 127.0.0.11");
+}
+
+#[test]
+fn wrong_or_missing_password_of_a_carrier_is_named() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let trunk = json!({"allowed_addresses": ["127.0.0.0/28"], "auth_username": "carrier", "auth_password": "the-new-password"});
+    let node = node_with_trunk(folder.path(), trunk);
+    let mut phone = Phone::new(node.sip, "+14155550111", NUMBER, Codec::Pcmu, 440.0);
+    phone.invite(1, "");
+    let challenge = phone.expect_status(407);
+    phone.acknowledge(&challenge, 1);
+    let asked = challenge
+        .header_by_text(b"Proxy-Authenticate")
+        .expect("a challenge");
+    let parts: Vec<_> = str::from_utf8(asked).expect("text").split('"').collect();
+    let credentials = format!(
+        r#"username="carrier", realm={:?}, nonce={:?}, uri="sip:x", response="{:032}""#,
+        parts[1], parts[3], 0
+    );
+    phone.invite(2, &format!("Proxy-Authorization: Digest {credentials}\r\n"));
+    phone.expect_status(403);
+    await_problem(
+        &node,
+        "carrier-failing",
+        "trunk carrier: calls have failed with auth-failed",
+    );
+
+    until("ignored challenges are named", || {
+        call_from(&node, CARRIER, &[NUMBER]);
+        let (_, health) = node.post("/twirp/tandem.admin.v1.Admin/GetHealth", &json!({}));
+        health.to_string().contains("sends none").then_some(())
+    });
+}
+
+#[test]
+fn limit_of_a_trunk_is_named() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = node_with_trunk(folder.path(), json!({"limits": {"calls_per_day": 1}}));
+    call_from(&node, CARRIER, &[NUMBER]);
+    await_problem(&node, "carrier-failing", "calls_per_day = 1");
+    assert_eq!(problem(&node, "project-limit-reached"), None);
 }
 
 #[test]

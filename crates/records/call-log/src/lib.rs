@@ -1,9 +1,10 @@
-//! Records of a node's live calls and of its last ended ones, and the state of the trunks that it monitors.
+//! Records of a node's live calls and of its last ended ones, and the terms for the state of a monitored trunk.
 //!
 //! The gateway writes them, and the API reads them. Everything is in memory, and a [`RecordSink`] gets what is to be stored.
 //! Read [`CallLog`] first.
 
 mod application;
+mod carrier_check;
 mod details;
 mod ended;
 mod events;
@@ -17,6 +18,7 @@ mod sink;
 pub mod trunks;
 
 pub use application::ApplicationRecord;
+pub use carrier_check::CarrierCheck;
 pub use details::{
     CallDetails, CallerId, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality,
     TransferRecord,

@@ -3,6 +3,7 @@
 use tandem_health::{Check, Incident};
 use tandem_model::{Blame, DispatchRuleId, ProjectId, ReasonCode, TrunkId};
 
+use crate::carrier_check::{self, CarrierCheck, cause};
 use crate::{CallRecord, Direction};
 
 /// An upgrade causes these, and the peer then tries another gateway or notices nothing.
@@ -61,15 +62,17 @@ pub(crate) fn report_notice(record: &CallRecord, notice: ReasonCode) {
 
 /// Reports the end of a call to the health checks. A [`CallLog`](crate::CallLog) does that for its own records.
 pub fn report_end(record: &CallRecord) {
-    match record.failure() {
-        Some(reason) if record.has_failed_by_notice(reason) => {}
-        Some(reason) => {
-            if let Some(check) = check_for_failure(record, reason) {
-                raise(check, record, reason);
-            }
+    let failure = record.failure();
+    let check = failure.and_then(|reason| check_for_failure(record, reason));
+    match (failure, check) {
+        (Some(reason), Some(check)) if !record.has_failed_by_notice(reason) => {
+            raise(check, record, record.tls_cause().unwrap_or(reason));
         }
-        None if record.times.answered.is_some() => resolve(record),
-        None => {}
+        (None, _) if record.times.answered.is_some() => resolve(record),
+        (_, _) => {}
+    }
+    if check != Some(Check::CarrierFailing) {
+        carrier_check::count_end(record);
     }
 }
 
@@ -82,7 +85,7 @@ pub fn report_unplaced(project: ProjectId, trunk: Option<&TrunkId>, reason: Reas
         (Blame::Carrier, Some(trunk)) => Incident::new(Check::CarrierFailing, trunk.as_str()),
         (Blame::Carrier | Blame::Application | Blame::Caller | Blame::Nobody, _) => return,
     };
-    let cause = reason.cause().trim_end_matches('.');
+    let cause = cause(reason);
     incident
         .in_project(project)
         .with_remedy(reason.remedy())
@@ -94,6 +97,9 @@ pub fn report_unplaced(project: ProjectId, trunk: Option<&TrunkId>, reason: Reas
 fn check_for_notice(record: &CallRecord, notice: ReasonCode) -> Option<Check> {
     if record.has_failed_by_notice(notice) {
         return check_for_failure(record, notice);
+    }
+    if notice == ReasonCode::NoMedia {
+        return record.trunk().map(|_| Check::CarrierFailing);
     }
     (notice.blame() == Blame::Node && !PLANNED.contains(&notice)).then_some(Check::CallsDegraded)
 }
@@ -118,6 +124,12 @@ fn check_for_failure(record: &CallRecord, reason: ReasonCode) -> Option<Check> {
         Blame::Application => Some(Check::ApplicationFailing),
         Blame::Carrier if is_of_other_leg => None,
         Blame::Carrier => record.trunk().map(|_| Check::CarrierFailing),
+        // A carrier that has lost its routes, or wants another format, knows no number at all.
+        Blame::Caller
+            if reason == ReasonCode::CalleeUnknown && record.direction == Direction::Outbound =>
+        {
+            record.trunk().map(|_| Check::CarrierFailing)
+        }
         // A scanner can reach this limit at an open trunk, so it is not critical.
         Blame::Caller if reason == ReasonCode::SourceLimit => {
             is_known_peer.then_some(Check::LimitReached)
@@ -127,12 +139,15 @@ fn check_for_failure(record: &CallRecord, reason: ReasonCode) -> Option<Check> {
 }
 
 fn raise(check: Check, record: &CallRecord, reason: ReasonCode) {
+    let cause = cause(reason);
+    if let (Check::CarrierFailing, Some(trunk)) = (check, record.trunk()) {
+        return CarrierCheck::new(record.id.project(), trunk.as_str()).count_call(reason, cause);
+    }
     let outcome = if check == Check::CallsDegraded {
         "got the notice"
     } else {
         "failed with"
     };
-    let cause = reason.cause().trim_end_matches('.');
     let remedy = format!(
         "{} To see the calls, run `tandem call list --reason {reason}`.",
         reason.remedy()
@@ -145,14 +160,13 @@ fn raise(check: Check, record: &CallRecord, reason: ReasonCode) {
 
 fn resolve(record: &CallRecord) {
     let project = record.id.project();
-    for check in [
-        Check::CallsFailing,
-        Check::CarrierFailing,
-        Check::ApplicationFailing,
-    ] {
+    for check in [Check::CallsFailing, Check::ApplicationFailing] {
         let incident = Incident::new(check, source(check, record));
         incident.in_project(project).resolve();
     }
+    Incident::new(Check::ProjectLimitReached, "")
+        .in_project(project)
+        .resolve();
     // A full node refuses calls before it knows their rule, and any call that it has carried shows that this is over.
     if !source(Check::CallsFailing, record).is_empty() {
         let incident = Incident::new(Check::CallsFailing, "");
@@ -166,7 +180,6 @@ fn source(check: Check, record: &CallRecord) -> &str {
         .verdict
         .as_ref()
         .and_then(|verdict| verdict.rule.as_ref())
-        .filter(|_| check != Check::CarrierFailing)
         .map(DispatchRuleId::as_str);
     let trunk = record.trunk().map(TrunkId::as_str);
     // A loss concerns the node, and a thousand rules must not make a thousand problems.
@@ -263,6 +276,55 @@ mod tests {
             .map(|problem| problem.check)
             .collect();
         assert_eq!(checks, [Check::CarrierFailing]);
+    }
+
+    /// Whether a trunk has a problem after ten rounds of outbound calls with these ends.
+    fn is_named(trunk: &str, ends: &[fn(&mut CallRecord)]) -> bool {
+        for end in ends.iter().cycle().take(10 * ends.len()) {
+            let mut record = call_of_trunk();
+            record.direction = Direction::Outbound;
+            record.verdict.as_mut().expect("it has one").trunk = TrunkId::try_new(trunk).ok();
+            change_and_report(&mut record, end);
+            report_end(&record);
+        }
+        tandem_health::recent_problems()
+            .iter()
+            .any(|problem| problem.source == trunk && problem.check == Check::CarrierFailing)
+    }
+
+    fn talk(record: &mut CallRecord, packets_received: u64) {
+        let at = |seconds: u64| tandem_model::Timestamp {
+            unix_nanos: seconds * 1_000_000_000,
+        };
+        record.times.answered = Some(at(1));
+        record.times.ended = Some(at(11));
+        record.reason = Some(ReasonCode::CalleeHangup);
+        record.media = Some(crate::MediaReport {
+            packets_received,
+            ..crate::MediaReport::default()
+        });
+    }
+
+    #[test]
+    fn trunk_is_judged_by_its_share_of_good_calls() {
+        type End = fn(&mut CallRecord);
+        let good: End = |record| talk(record, 500);
+        let mute: End = |record| talk(record, 0);
+        let stalled: End = |record| record.notice(ReasonCode::NoMedia);
+        let busy: End = |record| record.reason = Some(ReasonCode::Busy);
+        let unknown: End = |record| record.reason = Some(ReasonCode::CalleeUnknown);
+        assert!(is_named("ST_mute", &[mute]));
+        assert!(is_named("ST_stalled", &[stalled]));
+        assert!(is_named("ST_unknown", &[unknown]));
+        assert!(is_named(
+            "ST_mixed",
+            &[unknown, mute, good, good, good, good]
+        ));
+        assert!(!is_named("ST_busy", &[busy]));
+        assert!(!is_named(
+            "ST_dialler",
+            &[unknown, busy, busy, busy, good, good]
+        ));
     }
 
     #[test]

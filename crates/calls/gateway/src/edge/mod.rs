@@ -7,6 +7,7 @@
 //! limits that protect all projects.
 
 pub(crate) mod call_shares;
+mod rejected_sources;
 pub(crate) mod unconfirmed;
 
 use std::net::IpAddr;
@@ -19,6 +20,7 @@ use tandem_sip_io::CommandSender;
 use tandem_sip_proto::Flow;
 
 use self::call_shares::{CallShares, TrustLevel};
+use self::rejected_sources::RejectedSources;
 use crate::command::GatewayCommand;
 use crate::config::EdgeConfig;
 
@@ -54,6 +56,7 @@ pub(crate) struct Edge {
     kept_refusals: TokenBucket,
     /// `None` stands for all strangers.
     reported_refusals: RecentMap<Option<(ProjectId, Source)>, TokenBucket>,
+    rejected: RejectedSources,
 }
 
 impl Edge {
@@ -70,6 +73,7 @@ impl Edge {
             verified: RecentMap::new(MAX_VERIFIED),
             kept_refusals: TokenBucket::default(),
             reported_refusals: RecentMap::new(MAX_SOURCES),
+            rejected: RejectedSources::new(),
         }
     }
 
@@ -163,6 +167,10 @@ impl Edge {
         } else {
             TrustLevel::Stranger
         }
+    }
+
+    pub(crate) fn rejected_sources(&mut self) -> &mut RejectedSources {
+        &mut self.rejected
     }
 
     /// The inbound calls by their source.

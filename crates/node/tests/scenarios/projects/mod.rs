@@ -299,6 +299,11 @@ fn limits_bind_one_project_only() {
 
     ann.caller(node.sip, "first", ANNS_NUMBER, 440.0).call();
     assert!(refusal(&ann.caller(node.sip, "second", ANNS_NUMBER, 440.0)).contains("calls-at-once"));
+    let is_warned = |customer: &Customer| {
+        let health = customer.call(ADMIN, "GetHealth", &json!({}));
+        health.to_string().contains("project-limit-reached")
+    };
+    assert_eq!([&ann, &bob].map(is_warned), [true, false]);
     for name in ["first", "second"] {
         bob.caller(node.sip, name, BOBS_NUMBER, 440.0).call();
     }

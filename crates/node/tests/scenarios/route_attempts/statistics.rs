@@ -83,6 +83,14 @@ fn refused_attempts_count_at_their_trunk() {
         let error = ask(method, json!({"trunk_id": testbed.set}));
         assert_eq!(error["meta"]["field"], "trunk_id", "{error}");
     }
+
+    let problem = crate::health::problem(node, "carrier-failing").expect("the trunk is named");
+    let text = problem["text"].as_str().expect("a text");
+    assert!(
+        text.contains(first) && text.contains("trunk-failed"),
+        "{text}"
+    );
+    assert_eq!(problem["count"], "8");
     for (filter, count) in [
         (json!({"trunk_id": first}), 12),
         (json!({"trunk_id": first, "final_status": 503}), 8),

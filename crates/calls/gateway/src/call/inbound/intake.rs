@@ -15,6 +15,7 @@
 mod account;
 mod checks;
 mod claim;
+mod health;
 mod numbers;
 
 use std::sync::Arc;
@@ -256,20 +257,20 @@ impl Intake<'_> {
         cx: &mut CallContext<'_>,
     ) -> bool {
         let source = self.flow.peer.ip();
-        let is_stale =
-            match cx
-                .auth
-                .check_credentials(self.project(), self.invite, expected, source, cx.edge)
-            {
-                CredentialCheck::Valid => return true,
-                CredentialCheck::Wrong => {
-                    let refused = Refused::new(403, ReasonCode::AuthFailed);
-                    self.refuse(decision, &refused, cx);
-                    return false;
-                }
-                CredentialCheck::Missing => false,
-                CredentialCheck::Stale => true,
-            };
+        let check =
+            cx.auth
+                .check_credentials(self.project(), self.invite, expected, source, cx.edge);
+        self.judge_credentials(decision, &check, cx.services, cx.edge);
+        let is_stale = match check {
+            CredentialCheck::Valid => return true,
+            CredentialCheck::Wrong => {
+                let refused = Refused::new(403, ReasonCode::AuthFailed);
+                self.refuse(decision, &refused, cx);
+                return false;
+            }
+            CredentialCheck::Missing => false,
+            CredentialCheck::Stale => true,
+        };
         tracing::debug!(call = %self.id, is_stale, "an INVITE is challenged");
         if is_stale {
             let call_id = self.invite.call_id().unwrap_or_default();
@@ -547,6 +548,7 @@ impl Intake<'_> {
         let reason = refused.reason;
         self.spans.ended(status, reason, None);
         instruments::call_refused(reason.code(), status);
+        self.judge_refusal(reason, cx.services, cx.edge);
         let mut entry = record::record(&self.id, self.invite, &self.info, self.flow, decision);
         cx.services
             .capture
@@ -581,6 +583,11 @@ impl Intake<'_> {
         refused: &Refused,
         cx: &mut CallContext<'_>,
     ) {
+        // The address may have left since the INVITE was routed. No port can be bound there, and its next holder gets the call.
+        if refused.reason == ReasonCode::NoPort && cx.config.has_lost_address(self.flow) {
+            tracing::debug!(call = %self.id, "an INVITE is dropped, because its floating address has left");
+            return cx.endpoint.abandon(self.tx);
+        }
         if refused.status == Refused::NO_RESPONSE {
             cx.endpoint.abandon(self.tx);
             return self.remember_refused(decision, refused, cx);
