@@ -124,6 +124,13 @@ impl GatewayConfig {
         Some(self.advertised_media.floating(advertised)?.local)
     }
 
+    /// Whether a request has arrived at a floating address that has left this host since. Asks the kernel, because the
+    /// node's own view is as old as the request after a stall.
+    pub(crate) fn has_lost_address(&self, flow: Flow) -> bool {
+        self.local_floating_ip(flow.local.ip())
+            .is_some_and(|ip| !host::has_address(ip))
+    }
+
     /// Like [`Self::media_ips`], for a peer that sends no media to the loopback, as Firefox. If it runs on this host, it gets
     /// the host's network address.
     pub(crate) fn media_ips_off_loopback(&self, flow: Flow) -> (IpAddr, IpAddr) {

@@ -5,9 +5,10 @@
 
 use std::time::{Duration, Instant};
 
-use tandem_sip_proto::Failure;
+use tandem_sip_proto::{Failure, Flow};
 
 use super::{Shard, TransactionUser};
+use crate::host;
 use crate::inbox::FloatingOrder;
 use crate::tcp::Connection;
 
@@ -42,6 +43,14 @@ impl<T: TransactionUser> Shard<T> {
                 .connections
                 .get(id)
                 .is_some_and(|connection| self.is_floating(connection))
+    }
+
+    /// Whether a response would leave from a floating address that is at another host. The kernel prevents that only for IPv4.
+    pub(super) fn would_send_from_lost_address(&self, flow: Flow) -> bool {
+        let ip = flow.local.ip();
+        ip.is_ipv6()
+            && self.shared.config.advertised.floating(ip).is_some()
+            && !host::has_address(ip)
     }
 
     fn is_floating(&self, connection: &Connection) -> bool {

@@ -22,7 +22,8 @@ use tandem_model::{
 use tandem_rooms::{Cluster, ParticipantInfo, RoomDefaults, Rooms};
 use tandem_rtp_io::{Media, MediaConfig, MediaOwner, PortRange, start as start_media};
 use tandem_sip_io::{
-    CommandSender, Listener, Resolver, ResolverConfig, ResolverOwner, SipIo, TransactionUser,
+    Advertised, CommandSender, FloatingIp, Listener, Resolver, ResolverConfig, ResolverOwner,
+    SipIo, TransactionUser,
 };
 use tandem_sip_proto::digest::{DigestClient, Login};
 use tandem_sip_proto::{Endpoint, Event, HeaderName, Message, Method, Transport};
@@ -42,6 +43,8 @@ struct GatewayWithClock {
     gateway: Gateway,
     withheld: Withheld,
     clock_offset: Arc<AtomicU64>,
+    /// The address at which all requests seem to have arrived.
+    floating_ip: Option<IpAddr>,
 }
 
 impl GatewayWithClock {
@@ -53,7 +56,10 @@ impl GatewayWithClock {
 impl TransactionUser for GatewayWithClock {
     type Command = GatewayCommand;
 
-    fn handle_event(&mut self, event: Event, endpoint: &mut Endpoint, now: Instant) {
+    fn handle_event(&mut self, mut event: Event, endpoint: &mut Endpoint, now: Instant) {
+        if let (Event::Request { flow, .. }, Some(ip)) = (&mut event, self.floating_ip) {
+            flow.local.set_ip(ip);
+        }
         let now = now + self.clock_offset();
         self.gateway.handle_event(event, endpoint, now);
     }
@@ -127,7 +133,21 @@ impl Bench {
         Self::with(rule, None, AnswerPolicy::AtOnce)
     }
 
+    /// A bench whose requests seem to have arrived at this floating address, whether or not the host has it.
+    pub(crate) fn at_floating_ip(ip: IpAddr) -> Self {
+        Self::start(rule(), None, AnswerPolicy::AtOnce, Some(ip))
+    }
+
     fn with(rule: DispatchRuleSpec, pin: Option<&str>, answer: AnswerPolicy) -> Self {
+        Self::start(rule, pin, answer, None)
+    }
+
+    fn start(
+        rule: DispatchRuleSpec,
+        pin: Option<&str>,
+        answer: AnswerPolicy,
+        floating_ip: Option<IpAddr>,
+    ) -> Self {
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
             .enable_all()
@@ -171,8 +191,13 @@ impl Bench {
             Command::CreateDispatchRule(Box::new(rule)),
         ));
         made.expect("recorded");
+        let floating = floating_ip.map(|local| FloatingIp {
+            local,
+            advertised: local,
+        });
         let config = GatewayConfig {
             answer,
+            advertised_media: Advertised::default().with_floating(floating),
             edge: EdgeConfig {
                 has_detailed_refusals: true,
                 ..EdgeConfig::default()
@@ -195,6 +220,7 @@ impl Bench {
             )(command_sender),
             withheld: Arc::clone(&withheld),
             clock_offset: clock,
+            floating_ip,
         });
         let sip = sip.expect("a port");
         post.deliver_to(&sip.command_sender());

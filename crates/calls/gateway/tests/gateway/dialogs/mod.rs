@@ -6,6 +6,7 @@ mod bench;
 mod byes;
 mod carriers;
 mod details;
+mod floating;
 mod hostile;
 mod info;
 mod liveness;
