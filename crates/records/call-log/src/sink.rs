@@ -7,9 +7,10 @@ use crate::CallRecord;
 /// A change that a database must learn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RecordChange {
-    /// The call was answered, or an answered call has come to this process, or has entered its room. Its record is
-    /// needed if the process crashes.
+    /// The call was answered, or an answered call has entered its room. Its record is needed if the process crashes.
     Opened,
+    /// Like [`Self::Opened`], for an answered call that has come from another process. That one may write a record too.
+    Resumed,
     /// The call goes on in another process, which writes its record.
     HandedOver,
     /// The call has ended.

@@ -20,6 +20,7 @@ use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
+use crate::database::duplicates::shows_other_process;
 use crate::gaps::Gap;
 use crate::peaks::Peaks;
 use crate::waiting_traces::WaitingTraces;
@@ -64,6 +65,8 @@ pub(crate) struct Entries {
     author: Author,
     /// Has the record of every open call, and counts the most calls at once.
     peaks: Peaks,
+    /// The open calls that have come from another process.
+    resumed: HashSet<CallId, RandomState>,
     traces: WaitingTraces,
     last_heartbeat: Instant,
     /// The wall clock as it was last read.
@@ -88,6 +91,7 @@ impl Entries {
         Self {
             peaks: Peaks::new(author.writer.region.clone()),
             author,
+            resumed: HashSet::default(),
             traces: WaitingTraces::new(capture, retention),
             last_heartbeat: Instant::now(),
             wall_clock: AnchoredClock::new(tandem_telemetry::now(), Instant::now()),
@@ -113,7 +117,10 @@ impl Entries {
         let mut opened = HashSet::default();
         for (change, mut record) in changes {
             entries.extend(self.withdrawal(&record, now));
-            if change == RecordChange::Opened {
+            if change == RecordChange::Resumed {
+                self.resumed.insert(record.id.clone());
+            }
+            if matches!(change, RecordChange::Opened | RecordChange::Resumed) {
                 // The gateway's offset is outdated if the wall clock was set since the answer.
                 if let Some(known) = self.peaks.call(&record.id) {
                     record.details.clock_offset_ms = known.details.clock_offset_ms;
@@ -121,6 +128,9 @@ impl Entries {
                 opened.insert(record.id.clone());
                 self.peaks.open(record);
                 continue;
+            }
+            if self.resumed.remove(&record.id) && change == RecordChange::Ended {
+                entries.extend(self.request_for_check(&record, now));
             }
             let stored = self.close(change, &record, circumstances);
             entries.extend(stored.map(|stored| {
@@ -196,7 +206,8 @@ impl Entries {
             RecordChange::Refused
             | RecordChange::Flooded
             | RecordChange::HandedOver
-            | RecordChange::Opened => {
+            | RecordChange::Opened
+            | RecordChange::Resumed => {
                 // No record is stored, but the databases must forget the open call, or it would get an estimated end.
                 was_open.then(|| Change::HandedOver(codec::record::key(record)))
             }
@@ -209,6 +220,18 @@ impl Entries {
         let former = &self.peaks.call(&record.id)?.details.residency;
         let change = || Some(Change::HandedOver(codec::record::key(record)));
         (*former != record.details.residency).then(|| self.author.entry(change(), former, now))
+    }
+
+    /// The entry that makes the databases look for duplicates of a resumed call, unless its record does that. A call that
+    /// ends during its take-over has no trace of it.
+    fn request_for_check(&self, record: &CallRecord, now: Timestamp) -> Option<wire::RecordEntry> {
+        let change = Change::HandedOver(codec::record::key(record));
+        (!shows_other_process(record)).then(|| wire::RecordEntry {
+            is_repair: true,
+            ..self
+                .author
+                .entry(Some(change), &record.details.residency, now)
+        })
     }
 
     /// The `Opened` entries of these calls. A call that has ended meanwhile needs none.

@@ -156,6 +156,7 @@ impl Queue {
             RecordChange::Flooded if record.is_of_stranger() => false,
             RecordChange::Flooded => self.flooded.try_add(record.id.project(), MAX_FLOODED),
             RecordChange::Opened
+            | RecordChange::Resumed
             | RecordChange::HandedOver
             | RecordChange::Ended
             | RecordChange::Amended => true,

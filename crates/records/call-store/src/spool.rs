@@ -158,7 +158,7 @@ impl Spool {
     fn entry(&self, Spooled { change, record, at }: &Spooled) -> wire::RecordEntry {
         let encoded = || codec::record::encode(record);
         let change = match change {
-            RecordChange::Opened => Change::Opened(encoded()),
+            RecordChange::Opened | RecordChange::Resumed => Change::Opened(encoded()),
             RecordChange::Ended | RecordChange::Amended => Change::Ended(encoded()),
             RecordChange::Refused | RecordChange::Flooded => Change::Refused(encoded()),
             RecordChange::HandedOver => Change::HandedOver(codec::record::key(record)),

@@ -121,7 +121,7 @@ impl CallLog {
     pub fn resume(&self, record: CallRecord) {
         let mut live = self.shard(&record.id);
         if record.times.answered.is_some() {
-            self.store(RecordChange::Opened, Box::new(record.clone()));
+            self.store(RecordChange::Resumed, Box::new(record.clone()));
         }
         live.insert(record.id.clone(), Box::new(record));
     }

@@ -1,10 +1,11 @@
 //! Inserts records, so that each call has one and counts once in the statistics.
 //!
 //! A call's record can arrive several times: as a copy, with a late notice, or from two nodes after a failover.
-//! `Knowledge` ranks these records, and decides whether a later one replaces the stored one.
+//! `Knowledge` ranks these records, and decides whether a later one replaces the stored one. Between records of
+//! different origins, SQLite goes by their `Precedence`, so that the databases of all nodes keep the same one.
 
+use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -12,6 +13,7 @@ use tandem_model::{CallId, Timestamp};
 use tandem_wire::internal as wire;
 
 use super::columns::COLUMNS;
+use super::duplicates::{self, Precedence};
 use super::knowledge::Knowledge;
 use super::stats::StatsChanges;
 use super::{StoredCall, Table, blocks, erasure, failovers, feed, key_values};
@@ -23,9 +25,6 @@ pub(super) struct NewCalls {
     table: Table,
     /// Sorted, so that two nodes which write the same calls lock them in the same order.
     calls: BTreeMap<(Timestamp, CallId), NewCall>,
-    /// The calls that came as the replacement of a lost copy. They are not added to the statistics, because their
-    /// origin's rows of statistics arrive after them and already count them.
-    uncounted: BTreeSet<CallId>,
 }
 
 struct NewCall {
@@ -33,6 +32,9 @@ struct NewCall {
     call: Box<StoredCall>,
     /// The column `record`.
     encoded: Bytes,
+    /// Whether it came as the replacement of a lost copy. It is not added to the statistics then, because its origin's
+    /// rows of statistics arrive after it and already count it.
+    is_repair: bool,
 }
 
 impl NewCall {
@@ -59,6 +61,10 @@ impl NewCall {
     fn knowledge(&self) -> Knowledge {
         Knowledge::of(&self.call.record)
     }
+
+    fn precedence(&self) -> Precedence {
+        Precedence::new(&self.call.record, self.encoded.clone(), self.call.origin)
+    }
 }
 
 impl NewCalls {
@@ -66,7 +72,6 @@ impl NewCalls {
         Self {
             table,
             calls: BTreeMap::new(),
-            uncounted: BTreeSet::new(),
         }
     }
 
@@ -84,9 +89,6 @@ impl NewCalls {
             return;
         };
         let key = (record.times.started, record.id.clone());
-        if is_repair && !self.calls.contains_key(&key) {
-            self.uncounted.insert(record.id.clone());
-        }
         let call = StoredCall {
             record,
             node_id: writer.node_id,
@@ -96,11 +98,18 @@ impl NewCalls {
         let call = NewCall {
             call: Box::new(call),
             encoded: stored.encode_to_vec().into(),
+            is_repair,
         };
         match self.calls.entry(key) {
             Entry::Vacant(place) => drop(place.insert(call)),
+            Entry::Occupied(mut earlier) if earlier.get().call.origin != writer.origin => {
+                if call.precedence() > earlier.get().precedence() {
+                    earlier.insert(call);
+                }
+            }
             Entry::Occupied(mut earlier) if replaces(&call, earlier.get()) => {
-                drop(earlier.insert(call))
+                let is_repair = earlier.get().is_repair;
+                earlier.insert(NewCall { is_repair, ..call });
             }
             Entry::Occupied(_) => {}
         }
@@ -125,8 +134,11 @@ impl NewCalls {
             .filter(|call| erased.is_empty() || !erased.contains(&call.key()));
         let mut counted = Vec::new();
         let mut known = self.insert(sql, new.collect(), &mut counted)?;
-        counted.retain(|call| !self.uncounted.contains(&call.record.id));
         known.retain(|call| call.knowledge() > Knowledge::Outline);
+        if sql.dialect() == Dialect::Sqlite {
+            known = self.resolve_duplicates(sql, known, stats, &mut counted)?;
+        }
+        counted.retain(|call| !call.is_repair);
         for knowledge in [Knowledge::Lost, Knowledge::Inferred, Knowledge::Whole] {
             // An entry that is applied again keeps its row, or the feed would repeat the call.
             let delete = format!(
@@ -146,8 +158,45 @@ impl NewCalls {
             }
         }
         self.insert(sql, known, &mut counted)?;
-        stats.add_calls(self.table, counted.into_iter());
+        stats.add_calls(self.table, counted.into_iter().map(|new| &*new.call));
         Ok(())
+    }
+
+    /// Deals with the calls whose row has another origin, and returns the others. A record with a greater precedence
+    /// replaces that row, and is added to `inserted`.
+    fn resolve_duplicates<'a>(
+        &self,
+        sql: &mut dyn Sql,
+        calls: Vec<&'a NewCall>,
+        stats: &mut StatsChanges,
+        inserted: &mut Vec<&'a NewCall>,
+    ) -> Result<Vec<&'a NewCall>, StoreError> {
+        let row = format!(
+            "FROM {} WHERE started_ns = $1 AND call_id = $2",
+            self.table.name()
+        );
+        let select = format!("SELECT {} {row} AND origin <> $3", StoredCall::COLUMNS);
+        let mut others = Vec::new();
+        let mut better = Vec::new();
+        for new in calls {
+            let key = key_values(&new.key());
+            let mut parameters = key.clone();
+            parameters.push(new.call.origin.into());
+            let found = sql.query(&select, &parameters)?.pop();
+            let Some((stored, encoded)) =
+                found.and_then(|row| Some((StoredCall::read(&row)?, row.blob("record"))))
+            else {
+                others.push(new);
+                continue;
+            };
+            if new.precedence() > Precedence::new(&stored.record, encoded, stored.origin) {
+                sql.execute(&format!("DELETE {row}"), key)?;
+                stats.remove_call(self.table, &stored);
+                better.push(new);
+            }
+        }
+        self.insert(sql, better, inserted)?;
+        Ok(others)
     }
 
     /// Inserts the calls that have no row yet, adds them to `inserted`, and returns the others.
@@ -155,7 +204,7 @@ impl NewCalls {
         &self,
         sql: &mut dyn Sql,
         calls: Vec<&'a NewCall>,
-        inserted: &mut Vec<&'a StoredCall>,
+        inserted: &mut Vec<&'a NewCall>,
     ) -> Result<Vec<&'a NewCall>, StoreError> {
         if calls.is_empty() {
             return Ok(calls);
@@ -186,21 +235,24 @@ impl NewCalls {
             .iter()
             .zip(&counts)
             .filter(|(_, rows)| **rows > 0)
-            .map(|(new, _)| new.feed_values(self.table));
-        feed::add(sql, changed)?;
+            .map(|(new, _)| new);
+        feed::add(sql, changed.clone().map(|new| new.feed_values(self.table)))?;
+        if self.table == Table::Calls {
+            duplicates::note(sql, changed.map(|new| &new.call.record))?;
+        }
         failovers::note(sql, calls.iter().map(|new| &*new.call))?;
         let mut known = Vec::new();
         for (new, rows) in calls.into_iter().zip(counts) {
             match rows {
                 0 => known.push(new),
-                _ => inserted.push(&new.call),
+                _ => inserted.push(new),
             }
         }
         Ok(known)
     }
 }
 
-/// The rule of [`Knowledge::replaced_rows`], for two records of one call in the same batch.
+/// The rule of [`Knowledge::replaced_rows`], for two records of one call and one origin in the same batch.
 fn replaces(later: &NewCall, earlier: &NewCall) -> bool {
     let knowledge = later.knowledge();
     let former = earlier.knowledge();

@@ -1,7 +1,8 @@
 //! Ranks the records that several nodes may write of one call.
 
+use bytes::Bytes;
 use tandem_call_log::CallRecord;
-use tandem_model::ReasonCode;
+use tandem_model::{ReasonCode, Timestamp};
 
 /// How much the node that wrote a record knew of the call, from least to most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,6 +44,33 @@ impl Knowledge {
             Some(ReasonCode::NodeLost) => Self::Outline,
             Some(reason) if reason.is_inferred() => Self::Inferred,
             Some(_) | None => Self::Whole,
+        }
+    }
+}
+
+/// The better record is greater, in the order that `ListCalls` uses. Only equal records have the same rank.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct RecordRank {
+    knowledge: Knowledge,
+    has_callee: bool,
+    notices: usize,
+    packets_after_end: u64,
+    pub(crate) ended: Option<Timestamp>,
+    /// A replica with an older release has dropped the fields that it did not know.
+    len: usize,
+    encoded: Bytes,
+}
+
+impl RecordRank {
+    pub(crate) fn new(record: &CallRecord, encoded: Bytes) -> Self {
+        Self {
+            knowledge: Knowledge::of(record),
+            has_callee: !record.parties.to.as_str().is_empty(),
+            notices: record.notices.len(),
+            packets_after_end: record.media.map_or(0, |media| media.packets_after_end),
+            ended: record.times.ended,
+            len: encoded.len(),
+            encoded,
         }
     }
 }

@@ -7,6 +7,7 @@ mod blocks;
 mod calls;
 mod columns;
 mod condition;
+pub(crate) mod duplicates;
 mod erasure;
 mod evictions;
 mod failovers;
@@ -35,7 +36,7 @@ pub(crate) use self::erasure::{
 };
 pub(crate) use self::evictions::evicted_until;
 pub(crate) use self::index_builder::build_room_index;
-pub(crate) use self::knowledge::Knowledge;
+pub(crate) use self::knowledge::RecordRank;
 pub use self::open_calls::AbandonedCall;
 pub(crate) use self::open_calls::{Silence, abandoned, stored_keys};
 pub(crate) use self::retention::Sweep;
@@ -128,6 +129,8 @@ pub(crate) fn write(
     sql: &mut dyn Sql,
     entries: &[wire::RecordEntry],
 ) -> Result<Vec<wire::RecordKey>, StoreError> {
+    // First, because a new record among the entries needs another check.
+    duplicates::update_list(sql, entries)?;
     let mut erased = Vec::new();
     // An erasure removes what came before it, and keeps what comes after.
     for part in entries.split_inclusive(is_erasure) {

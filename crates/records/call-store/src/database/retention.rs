@@ -160,6 +160,12 @@ impl Sweep {
             "erased_calls",
             format!("started_ns < {}", before(retention.calls)),
         ));
+        if sql.dialect() == Dialect::Sqlite {
+            deletions.push(Deletion::new(
+                "unchecked_calls",
+                format!("started_ns < {}", before(retention.calls)),
+            ));
+        }
         for has_failed in [false, true] {
             let limit = before(retention.of_trace(has_failed));
             deletions.push(Deletion::new(

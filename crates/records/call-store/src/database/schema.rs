@@ -17,6 +17,7 @@ const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/10.sql"),
     include_str!("../../migrations/sqlite/11.sql"),
     include_str!("../../migrations/sqlite/12.sql"),
+    include_str!("../../migrations/sqlite/13.sql"),
 ];
 const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),

@@ -1,12 +1,10 @@
 //! Ranks the versions that several databases have of one call.
 
-use bytes::Bytes;
-use tandem_call_log::CallRecord;
 use tandem_model::{CallId, Timestamp};
 use tandem_wire::internal as wire;
 
 use super::Source;
-use crate::database::Knowledge;
+use crate::database::RecordRank;
 use crate::{StoredCall, Table, codec};
 
 /// The present state of a call. It replaces every earlier item with the same call id.
@@ -37,34 +35,11 @@ pub(super) struct Version {
     pub(super) item: FeedItem,
 }
 
-/// The better version is greater, in the order that `ListCalls` uses. Only copies are equal.
+/// The better version is greater. Only copies are equal.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
-    Record {
-        knowledge: Knowledge,
-        has_callee: bool,
-        notices: usize,
-        packets_after_end: u64,
-        ended: Option<Timestamp>,
-        /// A replica with an older release has dropped the fields that it did not know.
-        len: usize,
-        encoded: Bytes,
-    },
+    Record(RecordRank),
     Tombstone,
-}
-
-impl Rank {
-    fn from_record(record: &CallRecord, encoded: Bytes) -> Self {
-        Self::Record {
-            knowledge: Knowledge::of(record),
-            has_callee: !record.parties.to.as_str().is_empty(),
-            notices: record.notices.len(),
-            packets_after_end: record.media.map_or(0, |media| media.packets_after_end),
-            ended: record.times.ended,
-            len: encoded.len(),
-            encoded,
-        }
-    }
 }
 
 impl Version {
@@ -94,7 +69,7 @@ impl Version {
             region: writer.region.clone(),
             origin: writer.origin,
         });
-        let rank = Rank::from_record(&call.record, encoded.clone());
+        let rank = Rank::Record(RecordRank::new(&call.record, encoded.clone()));
         let table = if version.is_refused {
             Table::Refused
         } else {
@@ -105,6 +80,6 @@ impl Version {
 
     /// Expired records are hidden, because they are deleted only once a minute.
     pub(super) fn has_expired(&self, oldest_kept: Timestamp) -> bool {
-        matches!(self.rank, Rank::Record { ended: Some(ended), .. } if ended < oldest_kept)
+        matches!(self.rank, Rank::Record(RecordRank { ended: Some(ended), .. }) if ended < oldest_kept)
     }
 }

@@ -37,8 +37,7 @@ pub(super) async fn close_abandoned_calls(
     loop {
         checks.tick().await;
         let mut abandoned = store.abandoned(longest_failover).await;
-        // Between two attempts to take it over, a call is live at no node. If it got a record here, and later its end at
-        // another node, the statistics of both would count it.
+        // Between two attempts to take it over, a call is live at no node. A record here would report it as lost.
         if started.elapsed() < longest_failover {
             abandoned.retain(|call| !is_continued(call.record.id.as_str()));
         }

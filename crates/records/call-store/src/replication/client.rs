@@ -84,6 +84,32 @@ impl RecordPeers {
             .collect()
     }
 
+    /// The calls among these that may still get a record at another member. `None` unless all members have answered.
+    pub(super) async fn unfinished_at_others(
+        &self,
+        calls: &[wire::RecordKey],
+    ) -> Option<Vec<wire::RecordKey>> {
+        // Without its start, a key matches no record. Release 0.4.0 therefore names its live calls, too.
+        let without_start = |key: &wire::RecordKey| wire::RecordKey {
+            started_unix_nanos: 0,
+            call_id: key.call_id.clone(),
+        };
+        let request = &wire::KnownCalls {
+            calls: calls.iter().map(without_start).collect(),
+        };
+        let answers = self
+            .ask(
+                |_| true,
+                |mut client| async move { client.known(request.clone()).await },
+            )
+            .await;
+        let unfinished = answers.replies.into_iter().flat_map(|reply| reply.calls);
+        answers
+            .missing_nodes
+            .is_empty()
+            .then(|| unfinished.collect())
+    }
+
     pub(super) async fn own_stats_of_others(
         &self,
         request: &wire::StatsRequest,

@@ -6,10 +6,12 @@
 //! ```
 //!
 //! Both ends note in their ledger (`ledger.rs`) where the other copy is. So the loss of either makes the other one copy
-//! the records again. `abandoned.rs` closes the calls of a node that is lost.
+//! the records again. `abandoned.rs` closes the calls of a node that is lost, and `duplicates.rs` keeps one record of a
+//! call that several nodes have ended.
 
 mod abandoned;
 mod client;
+mod duplicates;
 mod feed;
 mod hints;
 mod ledger;
@@ -114,6 +116,10 @@ impl Records {
         tasks.spawn_transient(
             "recall of the latest calls",
             recall_latest_calls(store, plane.clone()),
+        );
+        tasks.spawn(
+            "remover of duplicate records",
+            duplicates::remove_duplicates(Arc::clone(&replicator)),
         );
         tasks.spawn(
             "closer of abandoned calls",

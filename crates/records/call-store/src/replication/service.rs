@@ -1,6 +1,7 @@
 //! Answers the requests of other nodes.
 
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use tandem_model::{CallId, ProjectId};
 use tandem_peers::{Sender, upgrade};
@@ -14,6 +15,9 @@ use super::ledger::Location;
 use super::replicator::Replicator;
 use super::stats::{copied_stats, own_stats};
 use crate::Scope;
+
+/// How long a database may take for its latest records, before every call counts as unfinished.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Serves `tandem.internal.v1.Records`.
 pub struct RecordsService(Weak<Replicator>);
@@ -54,7 +58,14 @@ impl records_server::Records for RecordsService {
         &self,
         request: Request<wire::KnownCalls>,
     ) -> Result<Response<wire::KnownCalls>, Status> {
-        let calls = known_here(&upgrade(&self.0)?.peers, request.into_inner().calls).await;
+        let peers = &upgrade(&self.0)?.peers;
+        let keys = request.into_inner().calls;
+        // Keys without a start are those of `RecordPeers::unfinished_at_others`.
+        let calls = if keys.iter().all(|key| key.started_unix_nanos == 0) {
+            unfinished_here(peers, keys).await
+        } else {
+            known_here(peers, keys).await
+        };
         Ok(Response::new(wire::KnownCalls { calls }))
     }
 
@@ -104,11 +115,33 @@ pub(super) async fn known_here(
     peers: &RecordPeers,
     keys: Vec<wire::RecordKey>,
 ) -> Vec<wire::RecordKey> {
-    let calls = peers.nodes().plane().calls();
-    let is_live =
-        |key: &wire::RecordKey| CallId::try_new(&key.call_id).is_ok_and(|id| calls.has_live(&id));
     // Live calls come first, so that one which ends meanwhile is found in the database.
-    let (mut known, others): (Vec<_>, Vec<_>) = keys.into_iter().partition(is_live);
+    let (mut known, others): (Vec<_>, Vec<_>) =
+        keys.into_iter().partition(|key| is_live(peers, key));
     known.extend(peers.store().reader(Scope::All).await.stored(others).await);
     known
+}
+
+/// The calls among these that may still get a record in this node's database. That is all of them while its disk is full
+/// or stalled, because their ends may wait in memory.
+pub(super) async fn unfinished_here(
+    peers: &RecordPeers,
+    keys: Vec<wire::RecordKey>,
+) -> Vec<wire::RecordKey> {
+    // Live calls come first, so that one which ends meanwhile reaches the database.
+    let (mut unfinished, others): (Vec<_>, Vec<_>) =
+        keys.into_iter().partition(|key| is_live(peers, key));
+    if peers
+        .store()
+        .settle(Scope::Node, SETTLE_TIMEOUT)
+        .await
+        .is_err()
+    {
+        unfinished.extend(others);
+    }
+    unfinished
+}
+
+fn is_live(peers: &RecordPeers, key: &wire::RecordKey) -> bool {
+    CallId::try_new(&key.call_id).is_ok_and(|id| peers.nodes().plane().calls().has_live(&id))
 }

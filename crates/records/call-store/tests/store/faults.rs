@@ -32,7 +32,7 @@ async fn recovery(node: &Node) {
 }
 
 /// Passes the next entries of one node to another, and returns their number.
-async fn copy(from: &Node, to: &Node) -> usize {
+pub(crate) async fn copy(from: &Node, to: &Node) -> usize {
     let copies = from.owner.copies();
     let uncopied = copies.next().await.unwrap();
     to.owner

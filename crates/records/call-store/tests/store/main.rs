@@ -7,8 +7,10 @@
 
 mod both;
 mod clocks;
+mod duplicates;
 mod faults;
 mod feed;
+mod hosts;
 mod records;
 mod search;
 mod shared;
