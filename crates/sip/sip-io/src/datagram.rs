@@ -173,6 +173,7 @@ mod tests {
             let answer = Transmit {
                 flow: Flow::new(Transport::Udp, (local, 0).into(), peer),
                 bytes: "more".into(),
+                tracking: None,
             };
             assert_eq!(send_many(&socket, bound, local, &vec![answer; 3]), 3);
             for _ in 0..3 {

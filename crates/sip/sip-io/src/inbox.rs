@@ -10,7 +10,7 @@ use std::time::Instant;
 
 use nix::sys::epoll::{Epoll, EpollEvent, EpollFlags, EpollTimeout};
 use nix::sys::eventfd::{EfdFlags, EventFd};
-use tandem_sip_proto::{Failure, Flow, Message, Transmit};
+use tandem_sip_proto::{Delivery, Failure, Flow, Message, Tracking, Transmit};
 use tandem_tasks::lock;
 use tokio::sync::oneshot;
 
@@ -44,8 +44,8 @@ pub(crate) enum Input<M> {
     Command(M),
     /// A message that the first thread has read, with the time of its arrival.
     Message(Message, Flow, Instant),
-    /// A message for a connection. The first thread owns them all.
-    Transmit(Transmit),
+    /// A message for a connection, with the thread that it is from. The first thread owns all connections.
+    Transmit(Transmit, usize),
     /// A message that the user of this node or of another one has diverted. It is never diverted again.
     Diverted(Message, Flow),
     /// A message of another node for an open connection. Only for the first thread.
@@ -71,8 +71,8 @@ pub(crate) struct RelayedTransmit {
 /// An event of a socket, which may concern transactions of every thread.
 #[derive(Clone, Copy)]
 pub(crate) enum TransportEvent {
-    /// A flow without a connection now uses this one.
-    Connected(Flow, u64),
+    /// How a request was sent. Only for the thread of that request.
+    Delivery(Tracking, Delivery),
     ConnectionLost(u64, Failure),
     /// No connection could be opened.
     Unreachable(Flow, Failure),
@@ -86,7 +86,7 @@ impl<M> Input<M> {
         match self {
             Self::Message(message, ..) | Self::Diverted(message, _) => message.bytes().len(),
             Self::Command(_)
-            | Self::Transmit(_)
+            | Self::Transmit(..)
             | Self::Relayed(_)
             | Self::Transport(_)
             | Self::Floating(_) => 0,

@@ -9,6 +9,7 @@
 mod floating;
 mod keep_alive;
 mod receive;
+mod requests;
 mod send;
 mod strangers;
 
@@ -295,7 +296,7 @@ impl<T: TransactionUser> Shard<T> {
                 self.handle_message(message, flow, Duration::ZERO, now)
             }
             Input::Relayed(relayed) => self.send_relayed(relayed),
-            Input::Transmit(transmit) => self.send(transmit),
+            Input::Transmit(transmit, thread) => self.send_on_connection(transmit, thread),
             Input::Transport(event) => self.handle_transport_event(event, now),
             Input::Floating(order) => self.handle_floating_order(order, now),
         }
@@ -327,6 +328,8 @@ impl<T: TransactionUser> Shard<T> {
                 self.trace.received(&message, flow, now);
                 self.endpoint.handle_message(message, flow, now);
             }
+            // The refusal would end the call that the next holder of the address serves.
+            _ if self.would_send_from_lost_address(flow) => self.dropped += 1,
             // Without a trace, which would cost more than parsing the request.
             Lateness::LateAndHeavy if !flow.transport.is_reliable() => {
                 if message.method() == Method::Invite {
@@ -355,7 +358,9 @@ impl<T: TransactionUser> Shard<T> {
     fn handle_transport_event(&mut self, event: TransportEvent, now: Instant) {
         let endpoint = &mut self.endpoint;
         match event {
-            TransportEvent::Connected(flow, id) => endpoint.handle_connected(&flow, id),
+            TransportEvent::Delivery(tracking, delivery) => {
+                endpoint.handle_delivery(tracking, delivery, now)
+            }
             TransportEvent::ConnectionLost(id, failure) => {
                 self.user.handle_connection_lost(id);
                 endpoint.handle_connection_lost(id, failure, now)

@@ -1,6 +1,7 @@
 //! The connections of SIP over TCP, TLS and WebSocket: opening them, splitting their input into messages, buffering
 //! their output, and their time limits. All sockets are non-blocking, and belong to the first SIP thread.
 
+mod liveness;
 mod proxied;
 mod upgraded;
 
@@ -16,6 +17,7 @@ use nix::sys::socket::{SockType, SockaddrStorage, connect};
 use tandem_limits::{Rate, TokenBucket};
 use tandem_sip_proto::{Failure, Flow, Framed, Limits, PeerName, StreamFramer, Transport};
 
+use self::liveness::{Liveness, set_kernel_timers};
 use crate::bound::{bind_to, open};
 use crate::received::Received;
 use crate::tls::{TlsLayer, failure_of};
@@ -34,12 +36,19 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The most flows that are notified if a new connection fails. The transactions of further ones fail by their timers.
 const WAITING_FLOWS: usize = 1024;
 
+/// Finds the connections that we opened. The name is part of it because a certificate is only valid for its own names, and
+/// our address because the peer may admit or bill requests by it.
+type PeerKey = (IpAddr, SocketAddr, Transport, PeerName);
+
+fn peer_key(flow: &Flow, source: IpAddr) -> PeerKey {
+    (source, flow.peer, flow.transport, flow.name)
+}
+
 /// All TCP and TLS connections of the SIP thread.
 pub(crate) struct Connections {
     by_id: HashMap<u64, Connection, RandomState>,
-    /// Connections that we opened. The name is part of the key because a certificate is only valid for its own names,
-    /// and our address because the peer may admit or bill requests by it.
-    by_peer: HashMap<(IpAddr, SocketAddr, Transport, PeerName), u64, RandomState>,
+    /// Connections that we opened. A peer has several after one has been silent.
+    by_peer: HashMap<PeerKey, Vec<u64>, RandomState>,
     next_id: u64,
     /// The DSCP of the connections that we open.
     dscp: u8,
@@ -55,6 +64,9 @@ pub(crate) struct Connection {
     pub(crate) peer: SocketAddr,
     /// The name that the peer's certificate must have; none if the peer connected to us.
     pub(crate) name: PeerName,
+    /// `None` if the peer connected to us.
+    key: Option<PeerKey>,
+    liveness: Liveness,
     framer: StreamFramer,
     /// Takes the place of `framer` on `ws` and `wss`.
     websocket: Option<Box<WebSocketLayer>>,
@@ -110,6 +122,7 @@ impl Connections {
     ) -> io::Result<u64> {
         let (stream, peer) = listener.accept()?;
         stream.set_nonblocking(true)?;
+        set_kernel_timers(&stream, false)?;
         let layer = tls.map(Tls::accepted).transpose()?;
         let listener_port = listener.local_addr()?.port();
         let id = self.insert(stream, listener_port, peer, PeerName::NONE, now)?;
@@ -136,8 +149,12 @@ impl Connections {
             Ok(()) | Err(Errno::EINPROGRESS) => {}
             Err(error) => return Err(error.into()),
         }
-        let id = self.insert(socket.into(), listener.port(), peer, flow.name, now)?;
+        let stream = TcpStream::from(socket);
+        set_kernel_timers(&stream, true)?;
+        let key = peer_key(flow, listener.ip());
+        let id = self.insert(stream, listener.port(), peer, flow.name, now)?;
         if let Some(connection) = self.by_id.get_mut(&id) {
+            connection.key = Some(key);
             connection.tls = tls;
             connection.connecting = Some(Connecting {
                 since: now,
@@ -145,8 +162,7 @@ impl Connections {
                 flows: Vec::new(),
             });
         }
-        let key = (listener.ip(), peer, flow.transport, flow.name);
-        self.by_peer.insert(key, id);
+        self.by_peer.entry(key).or_default().push(id);
         Ok(id)
     }
 
@@ -166,6 +182,8 @@ impl Connections {
             stream,
             peer,
             name,
+            key: None,
+            liveness: Liveness::new(now),
             framer: StreamFramer::new(self.limits),
             websocket: None,
             tls: None,
@@ -182,12 +200,6 @@ impl Connections {
         self.next_id += 1;
         self.by_id.insert(id, connection);
         Ok(id)
-    }
-
-    /// The connection that we opened from `source` to the peer of this flow.
-    pub(crate) fn opened_to(&self, flow: &Flow, source: IpAddr) -> Option<u64> {
-        let key = (source, flow.peer, flow.transport, flow.name);
-        self.by_peer.get(&key).copied()
     }
 
     /// The connection whose other end is the flow's peer. It has no index, because only relayed messages need it.
@@ -210,15 +222,13 @@ impl Connections {
     pub(crate) fn remove(&mut self, id: u64) -> Option<Vec<Flow>> {
         let mut connection = self.by_id.remove(&id)?;
         connection.finish();
-        let key = (
-            connection.local.ip(),
-            connection.peer,
-            connection.transport(),
-            connection.name,
-        );
-        // A newer connection to the same peer may have taken the entry.
-        if self.by_peer.get(&key) == Some(&id) {
-            self.by_peer.remove(&key);
+        if let Some(key) = connection.key
+            && let Some(ids) = self.by_peer.get_mut(&key)
+        {
+            ids.retain(|other| *other != id);
+            if ids.is_empty() {
+                self.by_peer.remove(&key);
+            }
         }
         let connecting = connection.connecting;
         Some(connecting.map_or_else(Vec::new, |connecting| connecting.flows))
@@ -238,7 +248,9 @@ impl Connections {
                 .connecting
                 .as_ref()
                 .is_some_and(|connecting| now - connecting.since > CONNECT_TIMEOUT);
-            is_slow || is_connect_overdue || now - connection.last_read_at > config.idle_timeout
+            let is_idle = now - connection.last_read_at > config.idle_timeout
+                || connection.liveness.is_needless_spare(now);
+            is_slow || is_connect_overdue || is_idle
         };
         self.matching(is_overdue)
     }
@@ -308,11 +320,7 @@ impl Connection {
     /// The failure to report to waiting flows, after an error or (`None`) a timeout.
     pub(crate) fn failure(&self, error: Option<&io::Error>) -> Failure {
         let is_handshaking = self.connecting.as_ref().is_some_and(|one| one.is_open);
-        match error {
-            Some(error) if is_handshaking => failure_of(error),
-            None if is_handshaking => Failure::Handshake,
-            Some(_) | None => Failure::Unreachable,
-        }
+        failure_of(error, is_handshaking)
     }
 
     /// Adds a flow to notify if the connection is not established.

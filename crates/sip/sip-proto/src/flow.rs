@@ -3,6 +3,8 @@ use std::net::SocketAddr;
 use bytes::Bytes;
 use strum::IntoStaticStr;
 
+use crate::delivery::Tracking;
+
 /// The bit that marks [`Flow::connection`] as the id of another node, which relays the messages. The ids of connections
 /// are counted up, and never get this high.
 const RELAYED: u64 = 1 << 63;
@@ -148,7 +150,21 @@ pub struct Transmit {
     /// open a new one. `peer` is the address that the other side listens on, not the source of its connection.
     ///
     /// If no connection is available, call [`Endpoint::handle_unreachable`](crate::Endpoint::handle_unreachable) with
-    /// this flow.
+    /// this flow, unless the message has `tracking`.
     pub flow: Flow,
     pub bytes: Bytes,
+    /// Set for a request on a connection whose transaction waits for a response.
+    pub tracking: Option<Tracking>,
+}
+
+impl Transmit {
+    /// A message without tracking.
+    #[must_use]
+    pub fn new(flow: Flow, bytes: Bytes) -> Self {
+        Self {
+            flow,
+            bytes,
+            tracking: None,
+        }
+    }
 }

@@ -11,6 +11,7 @@ mod build;
 mod contacts;
 mod cseq;
 mod cursor;
+mod delivery;
 mod dialog;
 mod dialog_client;
 pub mod digest;
@@ -39,6 +40,7 @@ mod span;
 mod stream;
 mod table;
 mod timer;
+mod tls_failure;
 mod transaction;
 mod uac;
 mod uri;
@@ -48,6 +50,7 @@ pub use build::{HostPort, UnsafeHeader, check_header, reason_phrase};
 pub use contacts::Contacts;
 pub use cseq::CSeq;
 pub use cursor::HeaderError;
+pub use delivery::{CONNECTION_SILENCE, Delivery, SendCause, Tracking};
 pub use dialog::{Dialog, DialogError, PeerServers, SavedDialog, contact};
 pub use dialog_client::{DialogClient, DialogRequest, RequestOutcome, TooManyOpen, glare_wait};
 pub use dtmf_info::{DTMF_BODIES, DtmfInfoError, dtmf_from_info};
@@ -75,6 +78,7 @@ pub use reliable::{Reliable, ReliableDue};
 pub use stream::{Framed, StreamFramer};
 pub use timer::Deadlines;
 pub use transaction::Timing;
+pub use tls_failure::TlsFailure;
 pub use uac::{
     Answered, ForkTarget, ForkingUac, InviteForm, OptionalContent, Refused, RefusedBy, Silence,
     TriedTarget, Uac, UacEvent, UacPolicy,

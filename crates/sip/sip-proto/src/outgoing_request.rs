@@ -1,10 +1,11 @@
 use std::borrow::Cow;
+use std::net::IpAddr;
 
 use bytes::Bytes;
 
 use crate::build::Builder;
 use crate::uri::is_sips;
-use crate::{CSeq, Flow, HeaderName, HostName, Message, Method};
+use crate::{CSeq, Flow, HeaderName, HostName, Message, Method, Uri};
 
 /// RFC 3261 §8.1.1.6.
 const MAX_FORWARDS: u8 = 70;
@@ -87,6 +88,12 @@ impl OutgoingRequest {
     /// Whether the request is for a `sips` URI and sent over TLS.
     pub(crate) fn is_secure(&self, flow: Flow) -> bool {
         flow.transport.is_secure() && is_sips(&self.uri)
+    }
+
+    /// The IP address in the Request-URI, unless a route leads elsewhere first.
+    pub(crate) fn direct_ip(&self) -> Option<IpAddr> {
+        let ip = Uri::parse(&self.uri).ok()?.ip()?;
+        self.header("Route").is_empty().then_some(ip)
     }
 
     pub(crate) fn octets(&self) -> usize {

@@ -338,9 +338,22 @@ impl Uac {
         }
         if self.ends_at.is_some_and(|at| at <= now) {
             self.cancel_with(408, RefusedBy::NoAnswer, endpoint, now);
-        } else {
+        } else if !self.wait_for_new_connection(endpoint, now) {
             self.handle_failure_of_attempt(Failure::Timeout, endpoint, now);
         }
+    }
+
+    /// Gives the target its whole time to respond to an INVITE that was sent again on a new connection, and returns whether
+    /// any is left. The callee would otherwise ring through this target and through the next one.
+    fn wait_for_new_connection(&mut self, endpoint: &Endpoint, now: Instant) -> bool {
+        let Some(attempt) = &mut self.attempt else {
+            return false;
+        };
+        attempt.until = endpoint
+            .resent_at(attempt.tx)
+            .map(|at| at + self.policy.response_timeout)
+            .filter(|until| *until > now);
+        attempt.until.is_some()
     }
 
     /// Handles the failure of one of its requests.

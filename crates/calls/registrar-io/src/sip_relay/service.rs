@@ -64,10 +64,7 @@ impl sip_relay_server::SipRelay for SipRelayService {
             threads.ok_or_else(|| Status::failed_precondition("this node has no gateway"))?;
         // First, so that the phone's response finds its way.
         relay.queue_for_call(&call, flow, to_call::Item::Primary(sender.node));
-        let transmit = Transmit {
-            flow,
-            bytes: relayed.message,
-        };
+        let transmit = Transmit::new(flow, relayed.message);
         let is_accepted = threads.send(transmit).await;
         Ok(Response::new(RelayReply { is_accepted }))
     }

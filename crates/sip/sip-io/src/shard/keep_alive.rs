@@ -10,7 +10,7 @@ impl<T: TransactionUser> Shard<T> {
         };
         let response = keep_alive.response(flow.peer);
         self.datagrams
-            .extend(response.map(|bytes| Transmit { flow, bytes }));
+            .extend(response.map(|bytes| Transmit::new(flow, bytes)));
         self.user.handle_keep_alive(flow);
         true
     }

@@ -2,6 +2,7 @@
 //! and `deliver` hands the batches over. Input first passes `screen_datagram` or `screen_connection` in `strangers.rs`,
 //! which make unknown peers wait.
 
+use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
@@ -205,11 +206,16 @@ impl<T: TransactionUser> Shard<T> {
         let read = flushed.and_then(|()| connection.read(&mut received, now));
         let failure = connection.failure(read.as_ref().err());
         if let Err(error) = &read
-            && matches!(failure, Failure::Untrusted | Failure::Handshake)
+            && matches!(failure, Failure::Tls(_))
         {
             let name = self.shared.names.name(flow.name).unwrap_or_default();
             tracing::info!(%name, peer = %flow.peer, %error, "a TLS connection could not be started");
         }
+        if read.is_err() {
+            // The ACK of a response that came with the end needs another connection.
+            connection.mark_ended();
+        }
+        self.connections.note_received(id, &received, now);
         let mut is_over = read.is_err();
         for one in received {
             // A malformed message ends a TCP or TLS connection, because the start of the next message is unknown. A
@@ -220,13 +226,18 @@ impl<T: TransactionUser> Shard<T> {
         self.deliver();
         if is_over {
             // Only the kind, because the text of a WebSocket's error may quote the peer.
-            let error = read.err().map(|error| error.kind());
+            let error = read.as_ref().err().map(io::Error::kind);
             tracing::debug!(
                 connection = id,
                 ?error,
                 "a SIP connection has ended, or its input is malformed"
             );
-            self.close(id, failure, now);
+            if let Err(error) = &read {
+                self.remove_broken(id, error, failure);
+            } else {
+                self.remove_connection(id, failure);
+            }
+            self.drain_endpoint(now);
         } else if let Some(connection) = self
             .connections
             .get(id)

@@ -7,7 +7,7 @@ use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::time::Instant;
 
 use nix::sys::epoll::{EpollEvent, EpollFlags};
-use tandem_sip_proto::{Failure, Flow, Transmit, Transport};
+use tandem_sip_proto::{Delivery, Failure, Flow, Transmit, Transport};
 
 use super::{Shard, TransactionUser, watch};
 use crate::bound::Bound;
@@ -34,17 +34,22 @@ impl<T: TransactionUser> Shard<T> {
             Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss
                 if self.sender.thread() == 0 =>
             {
-                self.send_on_connection(&transmit)
+                self.send_on_connection(transmit, 0)
             }
             Transport::Tcp | Transport::Tls | Transport::Ws | Transport::Wss => {
                 // The first thread owns all connections.
-                if let Err(unsent) = self.sender.threads.inboxes[0].post(transmit, Input::Transmit)
-                {
-                    self.endpoint.handle_unreachable(
-                        &unsent.flow,
-                        Failure::Unreachable,
-                        Instant::now(),
-                    );
+                let Transmit { flow, tracking, .. } = transmit;
+                let thread = self.sender.thread();
+                let posted = self.sender.threads.inboxes[0]
+                    .post((transmit, thread), |(transmit, thread)| {
+                        Input::Transmit(transmit, thread)
+                    });
+                if posted.is_err() {
+                    let event = match tracking {
+                        Some(tracking) => TransportEvent::Delivery(tracking, Delivery::Failed),
+                        None => TransportEvent::Unreachable(flow, Failure::Unreachable),
+                    };
+                    self.handle_transport_event(event, Instant::now());
                 }
             }
         }
@@ -123,24 +128,37 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
+    /// Sends a message of this thread's endpoint over a connection.
+    pub(super) fn send_on_connection(&mut self, transmit: Transmit, thread: usize) {
+        if transmit.bytes.starts_with(b"SIP/2.0 ") {
+            self.send_response(&transmit);
+        } else {
+            self.send_request(transmit, thread);
+        }
+    }
+
     /// Sends over the connection of the flow, or else over one that we opened to the same peer, or else over a new one
     /// (RFC 3261 §18.2.2). A connection that fails now is skipped.
-    fn send_on_connection(&mut self, transmit: &Transmit) {
+    fn send_response(&mut self, transmit: &Transmit) {
         let flow = transmit.flow;
-        let current = Some(flow.connection).filter(|id| self.connections.get(*id).is_some());
-        let opened = self
-            .local_end(&flow)
-            .and_then(|(_, local)| self.connections.opened_to(&flow, local.ip()));
-        let is_sent = [current, opened]
+        let used = [Some(flow.connection), self.opened_to(&flow)]
             .into_iter()
             .flatten()
-            .any(|id| self.send_over(id, transmit))
-            || self
-                .connect(flow)
-                .is_some_and(|id| self.send_over(id, transmit));
-        if !is_sent {
-            self.announce(TransportEvent::Unreachable(flow, Failure::Unreachable));
+            .find(|id| self.send_over(*id, transmit))
+            .or_else(|| {
+                self.connect(flow, flow.connection == 0)
+                    .filter(|id| self.send_over(*id, transmit))
+            });
+        match used.and_then(|id| self.connections.get_mut(id)) {
+            Some(connection) => connection.notify_on_failure(flow),
+            None => self.announce(TransportEvent::Unreachable(flow, Failure::Unreachable)),
         }
+    }
+
+    /// The best connection that we opened to the peer of a flow.
+    pub(super) fn opened_to(&self, flow: &Flow) -> Option<u64> {
+        let (_, local) = self.local_end(flow)?;
+        self.connections.opened_to(flow, local.ip())
     }
 
     /// Sends for another node, which knows a connection only by its source.
@@ -159,22 +177,17 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
-    fn send_over(&mut self, id: u64, transmit: &Transmit) -> bool {
+    pub(super) fn send_over(&mut self, id: u64, transmit: &Transmit) -> bool {
         let Some(connection) = self.connections.get_mut(id) else {
             return false;
         };
         if let Err(error) = connection.send(&transmit.bytes) {
             tracing::debug!(connection = id, error = ?error.kind(), "a SIP connection cannot be written");
-            self.remove_connection(id, Failure::Unreachable);
+            self.remove_broken(id, &error, Failure::Unreachable);
             return false;
         }
-        connection.notify_on_failure(transmit.flow);
         let flow = connection.flow(id, &self.shared.config.advertised);
         self.trace.sent(&transmit.bytes, flow);
-        // 0 means that the flow had no connection yet. The endpoint needs the ID to fail requests if it is lost.
-        if transmit.flow.connection == 0 {
-            self.announce(TransportEvent::Connected(transmit.flow, id));
-        }
         if let Some(connection) = self.connections.get(id)
             && connection.has_unsent()
         {
@@ -183,7 +196,13 @@ impl<T: TransactionUser> Shard<T> {
         true
     }
 
-    fn connect(&mut self, flow: Flow) -> Option<u64> {
+    /// Opens a connection to the peer of a flow. See `admit_connection` for `is_own`.
+    pub(super) fn connect(&mut self, flow: Flow, is_own: bool) -> Option<u64> {
+        if let Some((_, local)) = self.local_end(&flow)
+            && let Some(excess) = self.connections.excess_to(&flow, local.ip())
+        {
+            self.remove_connection(excess, Failure::Unreachable);
+        }
         let opened = self
             .prepare_connection(flow)
             .and_then(|(local, tls)| self.connections.open(local, &flow, tls, Instant::now()));
@@ -197,9 +216,7 @@ impl<T: TransactionUser> Shard<T> {
         match watched {
             Ok(id) => {
                 tracing::debug!(connection = id, transport = ?flow.transport, "a SIP connection is being opened");
-                // A flow that never had a connection is that of our own request. Its peer is spared the limits for
-                // strangers.
-                self.admit_connection(id, flow.connection == 0);
+                self.admit_connection(id, is_own);
                 Some(id)
             }
             Err(error) => {
@@ -225,7 +242,7 @@ impl<T: TransactionUser> Shard<T> {
     }
 
     /// The listener for connections of this flow, and their source address with the listener's port.
-    fn local_end(&self, flow: &Flow) -> Option<(&Bound, SocketAddr)> {
+    pub(super) fn local_end(&self, flow: &Flow) -> Option<(&Bound, SocketAddr)> {
         let fits = |(bound, address): &&(Bound, SocketAddr)| {
             let transport = match bound {
                 Bound::Udp(_) => Transport::Udp,

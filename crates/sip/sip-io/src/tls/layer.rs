@@ -49,7 +49,11 @@ impl TlsLayer {
             self.drain(unsent)?;
             if let Err(error) = processed {
                 tracing::debug!(%error, "a TLS connection was rejected");
-                return Err(io::Error::new(io::ErrorKind::InvalidData, error));
+                // Only our own handshakes have their cause reported, or any stranger could fill the log.
+                return Err(match *self.0 {
+                    Connection::Client(_) => io::Error::new(io::ErrorKind::InvalidData, error),
+                    Connection::Server(_) => io::ErrorKind::InvalidData.into(),
+                });
             }
         }
     }

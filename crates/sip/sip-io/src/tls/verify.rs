@@ -74,7 +74,8 @@ impl ServerCertVerifier for DomainVerifier {
             intermediates,
             now,
             self.algorithms.all,
-        )?;
+        )
+        .map_err(unknown_if_signed_by_other_key)?;
         let domains = sip_domains(end_entity);
         let is_requested = |domain: &String| domain.eq_ignore_ascii_case(&name.to_str());
         if domains.is_empty() {
@@ -113,6 +114,22 @@ impl ServerCertVerifier for DomainVerifier {
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
         self.algorithms.supported_schemes()
+    }
+}
+
+/// A CA that was created again has its former name and a new key, which webpki reports as a bad signature.
+fn unknown_if_signed_by_other_key(error: Error) -> Error {
+    let is_other_key = matches!(
+        error,
+        Error::InvalidCertificate(
+            CertificateError::BadSignature
+                | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. }
+        )
+    );
+    if is_other_key {
+        CertificateError::UnknownIssuer.into()
+    } else {
+        error
     }
 }
 

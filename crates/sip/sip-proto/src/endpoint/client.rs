@@ -6,9 +6,10 @@
 //! transaction alone.
 
 mod inherited;
+mod resend;
 mod unwanted;
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Instant;
 
 use bytes::Bytes;
@@ -19,6 +20,7 @@ use super::{ClientTx, Endpoint, Event};
 use crate::digest::DigestClient;
 use crate::transaction::{ClientDue, ClientInvite, ClientNonInvite, InviteResponse, Key, Timing};
 use crate::{Flow, Message, Method, OutgoingRequest, Transmit, Transport};
+use resend::Unanswered;
 use unwanted::UnwantedDialog;
 
 /// The most dialogs that one INVITE may create (RFC 3261 §13.2.2.4). Further 2xx are not acknowledged, so their senders
@@ -32,11 +34,8 @@ pub enum Failure {
     Timeout,
     /// The request could not be sent. Counts as 503.
     Unreachable,
-    /// The peer's certificate is not trusted, or was issued for another name. Counts as 503.
-    Untrusted,
-    /// The TLS handshake failed for another reason: the peer does not speak TLS, or rejects our certificate. Counts as
-    /// 503.
-    Handshake,
+    /// The TLS handshake has failed. Counts as 503.
+    Tls(crate::TlsFailure),
 }
 
 impl Failure {
@@ -45,7 +44,7 @@ impl Failure {
     pub fn status(self) -> u16 {
         match self {
             Self::Timeout => 408,
-            Self::Unreachable | Self::Untrusted | Self::Handshake => 503,
+            Self::Unreachable | Self::Tls(_) => 503,
         }
     }
 }
@@ -63,6 +62,10 @@ pub(super) struct Client {
     unwanted: Option<Box<UnwantedDialog>>,
     /// `None` once there is a response, or if the request has only one way.
     fallbacks: Option<Box<Fallbacks>>,
+    /// `None` once there is a response, or if the request uses no connection of this node.
+    unanswered: Option<Box<Unanswered>>,
+    /// See [`OutgoingRequest::direct_ip`].
+    direct_ip: Option<IpAddr>,
     owner: Owner,
     /// Its share of [`Endpoint::held_octets`].
     octets: usize,
@@ -140,7 +143,14 @@ impl Client {
             StateMachine::NonInvite(state_machine) => state_machine.poll_timeout(),
         };
         let of_server = self.fallbacks.as_deref().and_then(Fallbacks::poll_timeout);
-        of_timers.into_iter().chain(of_server).min()
+        let of_connection = self
+            .unanswered
+            .as_deref()
+            .and_then(Unanswered::poll_timeout);
+        [of_timers, of_server, of_connection]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     fn is_terminated(&self) -> bool {
@@ -221,7 +231,7 @@ impl Endpoint {
     pub fn request_once(&mut self, request: &OutgoingRequest, flow: Flow) {
         let id = self.fresh_id();
         let bytes = request.write(&format!("z9hG4bK{:x}-{id:x}", self.config.seed), flow);
-        self.transmits.push_back(Transmit { flow, bytes });
+        self.transmits.push_back(Transmit::new(flow, bytes));
     }
 
     /// Lets an INVITE fail with its connection, even while it rings.
@@ -249,10 +259,7 @@ impl Endpoint {
             plan.flow,
             plan.fallbacks,
         );
-        self.transmits.push_back(Transmit {
-            flow: plan.flow,
-            bytes: plan.bytes,
-        });
+        self.send_first(id, plan.bytes);
     }
 
     fn insert_client(
@@ -280,6 +287,8 @@ impl Endpoint {
             reports_events: true,
             unwanted: None,
             fallbacks,
+            unanswered: None,
+            direct_ip: request.direct_ip(),
             owner,
             octets: 0,
             deadline: None,
@@ -317,7 +326,7 @@ impl Endpoint {
             }
         }
         self.update_client(tx.0);
-        self.transmits.push_back(Transmit { flow, bytes });
+        self.transmits.push_back(Transmit::new(flow, bytes));
     }
 
     /// Cancels an INVITE that has no final response. The CANCEL is sent once a provisional response has arrived (RFC
@@ -335,6 +344,11 @@ impl Endpoint {
         } else if state_machine.is_proceeding() {
             self.send_cancel(tx.0, now);
         }
+    }
+
+    /// Drops a request that needs neither its response nor a CANCEL.
+    pub(crate) fn forget_request(&mut self, tx: ClientTx) {
+        self.drop_client(tx.0);
     }
 
     /// Drops an INVITE that has had no response at all, so that it is not repeated. Returns whether it was dropped.
@@ -390,6 +404,11 @@ impl Endpoint {
             None,
             &invite.cancel_fields,
         );
+        let cancel = OutgoingRequest {
+            method: Method::Cancel,
+            token: 0,
+            ..invite.request.clone()
+        };
         self.update_client(id);
         // A CANCEL has the branch of its INVITE (RFC 3261 §9.1), so an existing key means that it has been sent.
         let key = self.keys.client(branch.as_bytes(), b"CANCEL");
@@ -398,7 +417,6 @@ impl Endpoint {
         }
         let is_reliable = flow.transport.is_reliable();
         let state_machine = ClientNonInvite::new(bytes.clone(), is_reliable, &timing, now);
-        let cancel = OutgoingRequest::new(Method::Cancel, String::new(), Vec::new());
         let plan = SendPlan {
             flow,
             bytes,
@@ -429,6 +447,7 @@ impl Endpoint {
         if cseq.method == Method::Cancel {
             self.note_cancel_response(via.branch().unwrap_or_default(), &message);
         }
+        self.stop_resending(id, Some(flow.connection));
         let timing = self.config.timing;
         let status = message.status();
         let Some(client) = self.clients.get_mut(&id) else {
@@ -490,10 +509,7 @@ impl Endpoint {
                     &[],
                 );
                 state_machine.completed(ack.clone(), &self.config.timing, now);
-                self.transmits.push_back(Transmit {
-                    flow: client.flow,
-                    bytes: ack,
-                });
+                self.transmits.push_back(Transmit::new(client.flow, ack));
                 self.report_response(id, message, flow);
             }
             InviteResponse::RefusedAgain(ack) => {
@@ -520,7 +536,15 @@ impl Endpoint {
                 ..
             }) => {
                 let ack = ack.clone();
-                let ack_flow = *ack_flow;
+                let mut ack_flow = *ack_flow;
+                // The first ACK may have been lost with its connection, whereas this one works.
+                if ack_flow.transport == flow.transport
+                    && ack_flow.peer.ip() == flow.peer.ip()
+                    && flow.transport.is_reliable()
+                    && flow.relay().is_none()
+                {
+                    ack_flow.connection = flow.connection;
+                }
                 self.repeat(ack_flow, ack);
             }
             // The user has not acknowledged this 2xx yet, so there is no ACK to repeat.
@@ -590,6 +614,7 @@ impl Endpoint {
 
     /// Starts a transaction without a response again on another flow, with the timers of that transport.
     fn switch_flow(&mut self, id: u64, flow: Flow, bytes: Bytes, now: Instant) {
+        self.stop_resending(id, None);
         let Some(client) = self.clients.get_mut(&id) else {
             return;
         };
@@ -608,29 +633,13 @@ impl Endpoint {
         self.flows.forget_client(old, id);
         self.flows.watch_client(flow, id);
         self.update_client(id);
-        self.transmits.push_back(Transmit { flow, bytes });
+        self.send_first(id, bytes);
     }
 
     /// Handles an ICMP error for datagrams to this peer (RFC 3261 §18.4). Requests without any response fail.
     pub fn handle_refused(&mut self, peer: SocketAddr, now: Instant) {
         for id in self.flows.to_peer(peer) {
             self.fail_client(id, Failure::Unreachable, now);
-        }
-    }
-
-    /// Records the connection that was opened to send a request on this flow. The request fails if that connection is
-    /// lost.
-    pub fn handle_connected(&mut self, flow: &Flow, connection: u64) {
-        for id in self.flows.on_connection(flow.connection) {
-            let Some(client) = self.clients.get_mut(&id) else {
-                continue;
-            };
-            if client.flow == *flow {
-                client.flow.connection = connection;
-                let connected = client.flow;
-                self.flows.forget_connection(*flow, id);
-                self.flows.watch_connection(connected, id);
-            }
         }
     }
 
@@ -657,7 +666,7 @@ impl Endpoint {
         }
         let flow = client.flow;
         match client.handle_timeout(&self.config.timing, now) {
-            ClientDue::Nothing => {}
+            ClientDue::Nothing => self.resend_if_silent(id, now),
             ClientDue::Repeat(bytes) => self.repeat(flow, bytes),
             ClientDue::TimedOut => self.report_failure(id, Failure::Timeout),
         }
@@ -681,6 +690,7 @@ impl Endpoint {
     }
 
     fn drop_client(&mut self, id: u64) {
+        self.stop_resending(id, None);
         if let Some(client) = self.clients.remove(&id) {
             self.client_by_key.remove(&client.key);
             self.shares.remove(client.owner, client.octets);

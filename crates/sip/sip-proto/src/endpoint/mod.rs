@@ -285,11 +285,12 @@ impl Endpoint {
         }
     }
 
-    /// Handles the loss of a TCP connection. Our requests that wait for a response on it fail (RFC 3261 §17.1.4).
+    /// Handles the loss of a TCP connection. Our requests that wait for a response on it are sent once more if they have
+    /// had none and it was [replaceable](crate::Delivery::Sent), and otherwise fail (RFC 3261 §17.1.4).
     /// Responses to the peer use a new connection, as described at [`Transmit::flow`] (§18.2.2).
     pub fn handle_connection_lost(&mut self, connection: u64, failure: Failure, now: Instant) {
         for id in self.flows.on_connection(connection) {
-            self.fail_client(id, failure, now);
+            self.lose_connection(id, connection, failure, now);
         }
     }
 
@@ -386,7 +387,7 @@ impl Endpoint {
 
     fn repeat(&mut self, flow: Flow, bytes: Bytes) {
         self.counters.retransmissions_out += 1;
-        self.transmits.push_back(Transmit { flow, bytes });
+        self.transmits.push_back(Transmit::new(flow, bytes));
     }
 
     fn fresh_id(&mut self) -> u64 {

@@ -100,10 +100,10 @@ impl Endpoint {
                 .to_tag(&tag)
                 .write(request, flow.peer, &mut self.buffer)
         };
-        self.transmits.push_back(Transmit {
-            flow: reply_flow(flow, reply_port(request, flow)),
+        self.transmits.push_back(Transmit::new(
+            reply_flow(flow, reply_port(request, flow)),
             bytes,
-        });
+        ));
     }
 
     /// Derives our tag from the request, so that each retransmission gets the same one.

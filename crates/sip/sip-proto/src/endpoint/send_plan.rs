@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use ahash::RandomState;
 use bytes::Bytes;
 
-use crate::{Flow, OutgoingRequest, Transport, Uri};
+use crate::{Flow, OutgoingRequest, PeerName, Transport, Uri};
 
 /// The maximum size of a request over UDP if TCP is available (RFC 3261 §18.1.1).
 pub const LARGE_OCTETS: usize = 1300;
@@ -48,6 +48,18 @@ impl Fallbacks {
     pub(super) fn next_after_failure(&mut self, now: Instant) -> Option<(Flow, Bytes)> {
         self.ways.pop_front();
         self.begin(now)
+    }
+
+    /// Gives up the current way if the next one only expects another name in the certificate, and returns that name.
+    pub(super) fn next_name(&mut self) -> Option<PeerName> {
+        let (current, _) = self.ways.front()?;
+        let (next, _) = self.ways.get(1)?;
+        let name = next.name;
+        if *next != (Flow { name, ..*current }) {
+            return None;
+        }
+        self.ways.pop_front();
+        Some(name)
     }
 
     /// Returns the way to another server, if the current one has been silent for too long.

@@ -508,10 +508,8 @@ impl Endpoint {
             if let Some(key) = &server.ack_key {
                 self.server_by_ack_key.insert(*key, tx.0);
             }
-            self.transmits.push_back(Transmit {
-                flow: server.reply_flow(),
-                bytes,
-            });
+            self.transmits
+                .push_back(Transmit::new(server.reply_flow(), bytes));
         }
         if server.is_transient && status >= 200 {
             return self.drop_server(tx.0);

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::*;
-use crate::{Method, OutgoingRequest, Transport};
+use crate::{Delivery, Method, OutgoingRequest, Transport};
 
 /// A pseudorandom generator; the same seed gives the same numbers.
 struct Rng(u64);
@@ -82,6 +82,22 @@ fn step(endpoint: &mut Endpoint, rng: &mut Rng, now: Instant) {
     }
 }
 
+/// Takes all messages, and gives each tracked one a random report.
+fn deliver(endpoint: &mut Endpoint, rng: &mut Rng, now: Instant) {
+    while let Some(transmit) = endpoint.poll_transmit() {
+        let delivery = match rng.below(5) {
+            0 => Delivery::Failed,
+            connection => Delivery::Sent {
+                connection,
+                is_replaceable: rng.below(4) > 0,
+            },
+        };
+        if let Some(tracking) = transmit.tracking {
+            endpoint.handle_delivery(tracking, delivery, now);
+        }
+    }
+}
+
 fn assert_consistent(endpoint: &Endpoint) {
     let (servers, clients) = endpoint.held();
     assert_eq!(
@@ -92,7 +108,7 @@ fn assert_consistent(endpoint: &Endpoint) {
     assert_eq!(endpoint.shares.total().transactions, servers + clients);
     assert!(endpoint.server_by_merge_key.len() <= servers);
     assert!(endpoint.server_by_ack_key.len() <= servers);
-    assert!(endpoint.flows.len_by_connection() <= servers + clients);
+    assert!(endpoint.flows.len_by_connection() <= servers + 2 * clients);
 }
 
 #[test]
@@ -110,7 +126,7 @@ fn no_state_remains() {
             assert_consistent(&endpoint);
             now += Duration::from_millis(rng.below(1500));
             endpoint.handle_timeout(now);
-            endpoint.transmits.clear();
+            deliver(&mut endpoint, &mut rng, now);
             endpoint.events.clear();
         }
         let open: Vec<u64> = endpoint.servers.keys().copied().collect();

@@ -4,5 +4,6 @@ mod calls;
 mod dns;
 mod lookups;
 mod peer;
+mod replacement;
 mod secure;
 mod uac;

@@ -14,7 +14,7 @@ fn field(message: &str, name: &str) -> String {
 }
 
 /// The response to a request: `status` for an INVITE, 200 for others, none for an ACK.
-fn answer(request: &str, status: u16, local: SocketAddr) -> Option<String> {
+pub(crate) fn answer(request: &str, status: u16, local: SocketAddr) -> Option<String> {
     let status = match request.split(' ').next()? {
         "ACK" => return None,
         "INVITE" => status,
@@ -111,7 +111,7 @@ pub(crate) fn over_stream_until(
     }
 }
 
-fn read(stream: &mut impl Read, octets: &mut Vec<u8>) -> String {
+pub(crate) fn read(stream: &mut impl Read, octets: &mut Vec<u8>) -> String {
     let mut chunk = [0; 4096];
     loop {
         let text = String::from_utf8_lossy(octets).into_owned();

@@ -103,7 +103,7 @@ impl Endpoint {
         for dialog in &dialogs {
             // If the CANCEL came in time, the callee waits for the ACK of its 487.
             let bytes = ack_of_refusal(&invite.request, dialog, branch, *flow);
-            self.transmits.push_back(Transmit { flow: *flow, bytes });
+            self.transmits.push_back(Transmit::new(*flow, bytes));
         }
         let sequence = invite.request.sequence();
         let digest = invite.digest.clone();

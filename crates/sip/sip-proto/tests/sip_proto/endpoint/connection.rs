@@ -126,7 +126,8 @@ fn request_fails_with_its_connection() {
         let (request, flow) = dialog.request(Method::Bye, &[]);
         assert_eq!(flow.peer, address("192.0.2.1:5080"));
         txs.push((rig.endpoint.request(&request, flow, rig.now), flow));
-        rig.sent();
+        let bye = rig.sent().remove(0);
+        rig.deliver(&bye, connection, false);
     }
     for _ in 0..2 {
         rig.endpoint

@@ -15,6 +15,7 @@ mod policy;
 mod probe;
 mod registrant;
 mod request;
+mod resend;
 mod rig;
 mod routing;
 mod torture;

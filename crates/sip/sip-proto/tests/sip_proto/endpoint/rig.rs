@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_sip_proto::{
-    Endpoint, EndpointConfig, Event, Flow, Limits, Message, Reply, ServerTx, Transport,
+    Delivery, Endpoint, EndpointConfig, Event, Flow, Limits, Message, Reply, ServerTx, Tracking,
+    Transport,
 };
 
 use crate::endpoint::request::Request;
@@ -40,6 +41,7 @@ pub(crate) struct Sent {
     pub(crate) at: u128,
     pub(crate) flow: Flow,
     pub(crate) bytes: Bytes,
+    pub(crate) tracking: Option<Tracking>,
 }
 
 impl Sent {
@@ -146,8 +148,23 @@ impl Rig {
                 at,
                 flow: transmit.flow,
                 bytes: transmit.bytes,
+                tracking: transmit.tracking,
             })
             .collect()
+    }
+
+    /// Reports that a request was written to a connection.
+    pub(crate) fn deliver(&mut self, request: &Sent, connection: u64, is_replaceable: bool) {
+        let delivery = Delivery::Sent {
+            connection,
+            is_replaceable,
+        };
+        self.report(request, delivery);
+    }
+
+    pub(crate) fn report(&mut self, request: &Sent, delivery: Delivery) {
+        let tracking = request.tracking.expect("a request for a connection");
+        self.endpoint.handle_delivery(tracking, delivery, self.now);
     }
 
     pub(crate) fn events(&mut self) -> Vec<Event> {

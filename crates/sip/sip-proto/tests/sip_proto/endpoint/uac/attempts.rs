@@ -76,9 +76,9 @@ fn no_failover_after_ringing() {
 fn failover_after_connection_loss() {
     let targets = vec![tcp(0), second()];
     let mut bench = Bench::with(invitation(), UacPolicy::default(), targets);
+    bench.rig.deliver(&bench.invite, 9, false);
     let endpoint = &mut bench.rig.endpoint;
     let now = bench.rig.now;
-    endpoint.handle_connected(&bench.invite.flow, 9);
     endpoint.handle_connection_lost(9, Failure::Unreachable, now);
     bench.settle();
     let sent = bench.rig.sent();

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tandem_sip_proto::{
     Dialog, DialogClient, DialogRequest, Failure, Method, PeerName, PeerServers, RequestOutcome,
-    Transport,
+    TlsFailure, Transport,
 };
 
 use super::*;
@@ -212,18 +212,41 @@ fn each_name_is_tried_for_a_certificate() {
     call.set_servers(Vec::new(), &[1, 2]);
     let first = call.ask(Method::Bye).flow;
     let Rig { endpoint, now, .. } = &mut call.rig;
-    endpoint.handle_unreachable(&first, Failure::Untrusted, *now);
+    endpoint.handle_unreachable(&first, Failure::Tls(TlsFailure::Expired), *now);
     let second = call.rig.sent().remove(0).flow;
     assert_eq!([first.name, second.name], [PeerName(1), PeerName(2)]);
     let Rig { endpoint, now, .. } = &mut call.rig;
-    endpoint.handle_unreachable(&second, Failure::Untrusted, *now);
+    endpoint.handle_unreachable(&second, Failure::Tls(TlsFailure::Expired), *now);
     assert!(matches!(
         call.rig.events()[..],
         [Event::ClientFailed {
-            failure: Failure::Untrusted,
+            failure: Failure::Tls(TlsFailure::Expired),
             ..
         }]
     ));
+}
+
+#[test]
+fn each_name_is_tried_beside_a_silent_connection() {
+    let tls = Flow {
+        transport: Transport::Tls,
+        ..tcp(7)
+    };
+    let mut call = Call::answered(vec![tls], &[CONTACT]);
+    call.set_servers(Vec::new(), &[1, 2]);
+    let bye = call.ask(Method::Bye);
+    let rig = &mut call.rig;
+    rig.deliver(&bye, 7, true);
+    let mut copies = rig.advance(tandem_sip_proto::CONNECTION_SILENCE);
+    for name in [1, 2] {
+        assert_eq!(copies[0].flow.name, PeerName(name));
+        rig.deliver(&copies[0], 8, false);
+        rig.endpoint
+            .handle_connection_lost(8, Failure::Tls(TlsFailure::WrongName), rig.now);
+        copies = rig.sent();
+    }
+    assert_eq!(copies, []);
+    assert!(rig.events().is_empty(), "the old connection may answer");
 }
 
 #[test]
