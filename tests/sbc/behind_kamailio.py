@@ -5,10 +5,8 @@ import time
 
 from conversations import ONE_GATEWAY, TWO_GATEWAYS, SbcWorld
 from kit.wait import until
-from servers import PORTS, SBC_NAME, kamailio, rtpengine
+from servers import IDLE_SECONDS, PORTS, SBC_NAME, kamailio, rtpengine
 
-# Kamailio's default.
-IDLE_SECONDS = 600
 # rtpengine follows each packet's source for up to 4 s after an offer, and then keeps one. Audio in that time proves nothing.
 LEARNING_PACKETS = 200
 PARTITION_SECONDS = 12

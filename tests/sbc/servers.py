@@ -16,6 +16,8 @@ KAMAILIO_TLS_MODULES = "usr/lib/*/kamailio/modules/tls.so"
 # The only name in Kamailio's certificate. Its Record-Route has an address.
 SBC_NAME = "sbc.example.test"
 PORTS = {"udp": 5060, "tcp": 5060, "tls": 5061}
+# Kamailio's default.
+IDLE_SECONDS = 600
 RTPENGINE_PORT = 2223
 DNS_PORT = 53
 DNS_HEADER_BYTES = 12
@@ -52,16 +54,22 @@ def rtpengine(host, folder, learning):
 
 
 def kamailio(phones, folder, idle_seconds, has_keep_alives):
-    """Runs at the host of the phones. It closes TLS connections after `idle_seconds`."""
+    """Runs at the host of the phones, with rtpengine. It closes TLS connections after `idle_seconds`."""
+    definitions = [f'RTPENGINE="udp:{phones.ip}:{RTPENGINE_PORT}"'] + ["KEEP_ALIVES"] * has_keep_alives
+    return kamailio_at(phones.host, phones, folder / "kamailio.log", idle_seconds, definitions)
+
+
+def kamailio_at(host, phones, log_file, idle_seconds=IDLE_SECONDS, definitions=()):
+    """Runs in the folder of its log. Without further `definitions`, it does not touch the audio."""
+    folder = log_file.parent
     command = ["kamailio", "-DD", "-E", "-m", "32", "-Y", folder, "-w", folder, "-f", folder / "kamailio.cfg"]
     # Kamailio looks for its certificate beside its configuration.
     (folder / "kamailio.cfg").write_text(Path(__file__).with_name("kamailio.cfg").read_text())
     for transport, port in PORTS.items():
-        command += ["-l", f"{transport}:{phones.ip}:{port}"]
-    definitions = [f'PHONES="sip:{phones.address}"', f'RTPENGINE="udp:{phones.ip}:{RTPENGINE_PORT}"', f"IDLE_SECONDS={idle_seconds}"]
-    for definition in definitions + ["KEEP_ALIVES"] * has_keep_alives:
+        command += ["-l", f"{transport}:{host.ip}:{port}"]
+    for definition in [f'PHONES="sip:{phones.address}"', f'PHONES_IP="{phones.ip}"', f"IDLE_SECONDS={idle_seconds}", *definitions]:
         command += ["-A", definition]
-    return server(phones.host, command, folder / "kamailio.log", PORTS["udp"])
+    return server(host, command, log_file, PORTS["udp"])
 
 
 def sippy(host, folder, port, next_hop):
@@ -71,13 +79,13 @@ def sippy(host, folder, port, next_hop):
 
 
 @contextlib.contextmanager
-def name_server(host):
-    """Gives every name the host's own address, and no records of other types."""
+def name_server(host, ip=None):
+    """Gives every name one address, by default the host's own, and no records of other types."""
     def serve():
         with contextlib.suppress(OSError):
             while True:
                 query, source = udp.recvfrom(512)
-                udp.sendto(dns_response(query, host.ip), source)
+                udp.sendto(dns_response(query, ip or host.ip), source)
 
     with host.inside():
         udp = socket.socket(type=socket.SOCK_DGRAM)
