@@ -100,12 +100,8 @@ fn estimate_gives_way_to_the_true_end_at_another_node() {
     let stats = ["stats", "--by", "reason", "-o", "jsonl"];
     wait_until("only the true end counts", || {
         let output = cluster.try_tandem(estimator, &stats);
-        let mut rows = counts(&String::from_utf8_lossy(&output.stdout));
-        // A reason that has lost its only call may keep a row.
-        rows.as_array_mut()
-            .expect("a list")
-            .retain(|row| row[1] != 0);
-        rows == json!([["caller-hangup", 1, 1]])
+        let rows = json_lines(&String::from_utf8_lossy(&output.stdout));
+        column(&rows, "key") == ["caller-hangup"] && rows[0]["answered"] == 1
     });
 }
 
