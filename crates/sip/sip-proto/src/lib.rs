@@ -77,8 +77,8 @@ pub use registrant::{Binding, Registrant, RegistrationState};
 pub use reliable::{Reliable, ReliableDue};
 pub use stream::{Framed, StreamFramer};
 pub use timer::Deadlines;
-pub use transaction::Timing;
 pub use tls_failure::TlsFailure;
+pub use transaction::Timing;
 pub use uac::{
     Answered, ForkTarget, ForkingUac, InviteForm, OptionalContent, Refused, RefusedBy, Silence,
     TriedTarget, Uac, UacEvent, UacPolicy,
