@@ -46,7 +46,7 @@ use crate::siprec::RecordingSessions;
 use crate::siprec::session::ALLOW;
 use crate::token::Token;
 use crate::trunks::monitor::TrunkMonitor;
-use crate::trunks::path_probes::PathProbes;
+use crate::trunks::path_probes::{PathProbes, is_silence};
 
 /// The transaction user of one SIP thread, with its calls.
 pub struct Gateway {
@@ -360,7 +360,14 @@ impl Gateway {
             Some(Token::PathProbe(token)) => {
                 self.path_probes.handle_failure(token, failure, endpoint)
             }
-            Some(Token::Bye(_)) => self.byes.handle_failure(packed, tx, failure, endpoint, now),
+            Some(Token::Bye(_)) => {
+                if let Some(resolver) = self.resolver.as_ref().filter(|_| is_silence(failure))
+                    && let Some(suspicion) = self.byes.suspicion(packed, resolver.locals())
+                {
+                    self.services.outbound.carriers().suspect(suspicion);
+                }
+                self.byes.handle_failure(packed, tx, failure, endpoint, now);
+            }
             Some(Token::TrunkTask(_)) => self
                 .shared
                 .trunk_monitor()

@@ -13,7 +13,9 @@ use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use tandem_dispatch::carrier_paths::Suspicion;
 use tandem_model::{CallId, ReasonCode};
+use tandem_sip_io::Locals;
 use tandem_sip_proto::digest::Login;
 use tandem_sip_proto::{ClientTx, Dialog, DialogClient, DialogRequest, Endpoint, Failure, Message};
 use tokio::sync::oneshot;
@@ -24,6 +26,7 @@ use crate::phone_route::PhoneRoute;
 use crate::saved_call::SKIPPED_REQUESTS;
 use crate::services::Services;
 use crate::token::Token;
+use crate::trunks::path_probes::unanswered;
 
 /// Maximum number of pending BYEs. Further ones are sent, too, but challenges to them are not answered.
 const MAX_PENDING: usize = 16_384;
@@ -316,6 +319,16 @@ impl PendingByes {
             pending.report_undelivered(&self.services);
         }
         self.remove(token);
+    }
+
+    /// The reason to check the path of a BYE that has got no response. `None` for a phone, and for a peer that may be forged.
+    pub(crate) fn suspicion(&self, token: u64, locals: &Locals) -> Option<Suspicion> {
+        let pending = self.by_token.get(&token)?;
+        if pending.follower.is_some() || pending.repeater.is_none() {
+            return None;
+        }
+        let flow = pending.dialog.request_flow();
+        unanswered(flow, pending.call.project(), None, locals)
     }
 
     /// A BYE got no response, although its transaction has repeated it.

@@ -17,7 +17,6 @@ use tandem_call_log::trunks::{
     RegistrationStage, RegistrationState as Registered, TargetHealth, TargetState, TrunkState,
 };
 use tandem_control_plane::Vault;
-use tandem_dispatch::carrier_paths::{Suspicion, Symptom};
 use tandem_model::{ProjectId, Timestamp, TrunkId};
 use tandem_outbound::lines::{ClaimStage, LineDuty, LineTerm, Lines};
 use tandem_outbound::{Carriers, Outbound};
@@ -30,7 +29,7 @@ use tandem_sip_proto::{
 use tandem_telemetry::{instruments, now as wall_clock};
 
 use super::binding::{binding, probe_uri};
-use super::path_probes::server_of;
+use super::path_probes::unanswered;
 use super::turns::Turns;
 use crate::command::TrunkPlan;
 use crate::config::GatewayConfig;
@@ -599,14 +598,8 @@ impl TrunkMonitor {
             return;
         };
         for flow in task.work.targets() {
-            if let Some(server) = server_of(*flow, locals) {
-                self.carriers.suspect(Suspicion {
-                    server,
-                    symptom: Symptom::NoResponse,
-                    project: task.project,
-                    trunk: Some(task.trunk.clone()),
-                    is_floating: locals.floating_ip(flow.advertised.ip()).is_some(),
-                });
+            if let Some(suspicion) = unanswered(*flow, task.project, Some(&task.trunk), locals) {
+                self.carriers.suspect(suspicion);
             }
         }
     }

@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use tandem_dispatch::carrier_paths::CarrierServer;
+use tandem_dispatch::carrier_paths::{CarrierServer, Suspicion, Symptom};
+use tandem_model::{ProjectId, TrunkId};
 use tandem_outbound::Prober;
 use tandem_sip_io::{CommandSender, Locals};
 use tandem_sip_proto::{Endpoint, Failure, Flow, Probe, TlsFailure, Transport};
@@ -30,6 +31,22 @@ pub(crate) fn server_of(flow: Flow, locals: &Locals) -> Option<CarrierServer> {
         transport: flow.transport,
         address: (flow.peer.ip().to_canonical(), flow.peer.port()).into(),
         tls_name: locals.tls_name(flow.name).unwrap_or_default().into(),
+    })
+}
+
+/// The reason to check the path of a request that has got no response.
+pub(crate) fn unanswered(
+    flow: Flow,
+    project: ProjectId,
+    trunk: Option<&TrunkId>,
+    locals: &Locals,
+) -> Option<Suspicion> {
+    Some(Suspicion {
+        server: server_of(flow, locals)?,
+        symptom: Symptom::NoResponse,
+        project,
+        trunk: trunk.cloned(),
+        is_floating: locals.floating_ip(flow.advertised.ip()).is_some(),
     })
 }
 

@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use tandem_call::{Input, TransferInput};
+use tandem_dispatch::carrier_paths::Symptom;
 use tandem_model::ReasonCode;
 use tandem_sip_proto::{ClientTx, Failure, Message, Method, RequestOutcome};
 
@@ -10,6 +11,7 @@ use crate::call::failover::{self, ReinviteOutcome};
 use crate::call::{CallContext, LiveCall, SipSession, transfer};
 use crate::services::Services;
 use crate::sip::headers;
+use crate::trunks::path_probes::is_silence;
 
 pub(super) fn handle_response(
     call: &mut LiveCall,
@@ -64,6 +66,10 @@ pub(super) fn handle_failure(
         return;
     };
     call.peer.leave_relay(call.side.dialog());
+    // A call on its way here may simply not be reachable from this gateway's address.
+    if is_silence(failure) && !call.failover.is_resuming() {
+        failover::path::report_silence(&mut call.sip(), Symptom::NoResponse, cx.node());
+    }
     // The carrier may have moved its servers during the call.
     if let Some(dialog) = call.side.dialog() {
         dialog.renew_lookup();

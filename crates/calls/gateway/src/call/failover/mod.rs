@@ -27,7 +27,7 @@ pub(super) mod floating;
 pub(crate) mod hand_over;
 mod in_place;
 mod lease;
-mod path;
+pub(super) mod path;
 mod reconnect;
 mod restore;
 mod resume;

@@ -20,17 +20,30 @@ pub(super) fn report_stall(call: &mut SipSession<'_>, node: LocalNode<'_>, now: 
         return;
     }
     tracing::debug!(call = %call.id, "the steady audio of a call has stopped");
-    if let Some(suspicion) = suspicion(call, node) {
-        node.services.outbound.carriers().suspect(suspicion);
-    }
+    report_silence(call, Symptom::NoAudio, node);
     // The audio at a floating address stops whenever that moves, so it justifies no trial.
     if !is_floating(call.media, node.config) {
         node.services.replication.handle_stall(call.id);
     }
 }
 
+/// Has the path to the peer of an answered call checked.
+pub(in crate::call) fn report_silence(
+    call: &mut SipSession<'_>,
+    symptom: Symptom,
+    node: LocalNode<'_>,
+) {
+    if let Some(suspicion) = suspicion(call, symptom, node) {
+        node.services.outbound.carriers().suspect(suspicion);
+    }
+}
+
 /// `None` for a registered phone, whose NAT lets no other gateway's OPTIONS in.
-fn suspicion(call: &mut SipSession<'_>, node: LocalNode<'_>) -> Option<Suspicion> {
+fn suspicion(
+    call: &mut SipSession<'_>,
+    symptom: Symptom,
+    node: LocalNode<'_>,
+) -> Option<Suspicion> {
     let dial = call.side.request().map(|request| &request.dial);
     if call.info.account.is_some() || dial.is_some_and(|dial| dial.phones.is_some()) {
         return None;
@@ -39,7 +52,7 @@ fn suspicion(call: &mut SipSession<'_>, node: LocalNode<'_>) -> Option<Suspicion
     let flow = call.side.dialog()?.request_flow();
     Some(Suspicion {
         server: server_of(flow, node.resolver?.locals())?,
-        symptom: Symptom::NoAudio,
+        symptom,
         project: call.id.project(),
         trunk,
         is_floating: is_floating(call.media, node.config),

@@ -137,8 +137,7 @@ impl Outbound {
         if why.reason == ReasonCode::TrunkFailed && dial.phones.is_some() {
             why.reason = ReasonCode::PhoneFailed;
         }
-        // The carrier has got the first INVITE too, so its responses to that one are lost.
-        if self.is_repeated && refused.status == 482 {
+        if self.is_merged(refused) {
             why.reason = ReasonCode::TrunkSilent;
         }
         self.with_forwarding(why)
@@ -170,6 +169,8 @@ fn apply_refusal(
     let attempt = outbound.attempt.as_mut();
     let failure =
         attempt.and_then(|one| one.handle_refusal(refused, &why, &outbound.request, cx.now));
+    // The callee may be ringing for the first INVITE, and another trunk would ring it again.
+    let failure = failure.filter(|_| !outbound.is_merged(refused));
     let input = Input::Refused(why.reason);
     let silent = outbound.take_silent_invite(refused, cx.node());
     outbound.failure = Some(why);

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_call::Output;
-use tandem_dispatch::carrier_paths::{Suspicion, Symptom};
 use tandem_model::ReasonCode;
 use tandem_sip_proto::{Endpoint, Flow, Refused, RefusedBy};
 use tokio::sync::oneshot;
@@ -17,7 +16,7 @@ use crate::call::node::LocalNode;
 use crate::command::CallCommand;
 use crate::outbound::silent_invite::SilentInvite;
 use crate::slot::Slot;
-use crate::trunks::path_probes::{is_silence, server_of};
+use crate::trunks::path_probes::{is_silence, unanswered};
 
 /// A server sends 100 within 200 ms (RFC 3261 §17.2.1). The verdict is then there before a route set leaves the trunk.
 const SUSPICIOUS_SILENCE: Duration = Duration::from_millis(500);
@@ -107,23 +106,22 @@ impl Outbound {
             return None;
         }
         let locals = self.resolver.locals();
-        let suspicion = |flow: &Flow| {
-            Some(Suspicion {
-                server: server_of(*flow, locals)?,
-                symptom: Symptom::NoResponse,
-                project: self.request.call.project(),
-                // A transfer may name another host than the trunk's.
-                trunk: dial
-                    .trunk_id
-                    .clone()
-                    .filter(|_| dial.own.request_uri.is_none()),
-                is_floating: locals.floating_ip(flow.advertised.ip()).is_some(),
-            })
-        };
+        // A transfer may name another host than the trunk's.
+        let trunk = dial
+            .trunk_id
+            .as_ref()
+            .filter(|_| dial.own.request_uri.is_none());
+        let suspicion = |flow: &Flow| unanswered(*flow, self.request.call.project(), trunk, locals);
         Some(SilentInvite {
             suspicions: silent.targets.iter().filter_map(suspicion).collect(),
             since: silent.since,
         })
+    }
+
+    /// Whether the carrier refuses a repeated INVITE because it has the first one too, whose responses are lost. A server that
+    /// takes the second for a request within the call answers 491 or 500 in place of 482 (RFC 3261 §12.2.2, §14.2).
+    pub(super) fn is_merged(&self, refused: &Refused) -> bool {
+        self.is_repeated && matches!(refused.status, 482 | 491 | 500)
     }
 
     /// Blames the peer for a timeout before any response, because no callee is known to have rung.
