@@ -137,7 +137,7 @@ class TcpCarrier(EchoCarrier):
 
     def listen(self):
         async def serve():
-            self.server = await asyncio.start_server(self.accept, self.ip, self.port, ssl=self.server_tls)
+            self.server = await asyncio.start_server(self.accept_connection, self.ip, self.port, ssl=self.server_tls)
             with contextlib.closing(self.server):
                 while self.is_open:
                     await asyncio.sleep(RETRANSMIT_SECONDS)
@@ -156,7 +156,7 @@ class TcpCarrier(EchoCarrier):
             writer.write(octets)
             await self.read_messages(reader, writer)
 
-    async def accept(self, reader, writer):
+    async def accept_connection(self, reader, writer):
         self.accepted.append(writer.get_extra_info("peername")[0])
         await self.read_messages(reader, writer)
 

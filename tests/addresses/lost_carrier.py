@@ -5,7 +5,7 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from books import Quirk
+from books import Quirk, caller_of
 from callers import RECEIVER
 from echo_calls import EchoCarrier, TcpCarrier
 from floating import ECHO_NUMBER, LanWorld
@@ -28,7 +28,7 @@ class MergingCarrier(EchoCarrier):
     def serve(self, request, leg, sequence):
         if request.method == "INVITE" and ";tag=" not in request["To"]:
             identity = (request["Call-ID"], request["From"].split(";tag=")[1], request["CSeq"])
-            branches = self.invites[request["From"].split(";tag=")[0]]
+            branches = self.invites[caller_of(request)]
             branches[request["Via"]] = identity
             if next(via for via, other in branches.items() if other == identity) != request["Via"]:
                 return self.respond(request, 482)
@@ -73,7 +73,8 @@ def gateway_of(leg):
 
 def calls_avoid_lost_path(carrier_class=EchoCarrier, count=100, **firewall):
     with LanWorld() as world:
-        carrier = world.add_carrier(carrier_class)
+        # The audio of a hundred calls would keep the carrier from answering.
+        carrier = world.add_carrier(type("MuteCarrier", (carrier_class,), {"exchange_audio": lambda _: None}))
         trunk = world.add_outbound_trunk(carrier, source_ip="")
         block(world[1], world, **firewall)
 
@@ -105,11 +106,15 @@ def lost_responses_ring_nobody_twice():
         trunk = world.add_outbound_trunk(carrier, source_ip="")
         block(world[1], world, outbound=None)
 
-        failure = place(world[1], trunk, next(world.callers)).json()
+        # A node leaves a call to the others while it seems to be the busiest.
+        responses = (place(world[1], trunk, caller) for caller in itertools.islice(world.callers, 20))
+        failure = next(itertools.filterfalse(bool, responses)).json()
         assert failure["meta"]["reason"] == "trunk-silent", failure
-        (leg,) = carrier.legs.values()
-        sent = [identity for branches in carrier.invites.values() for identity in branches.values()]
-        assert len(sent) == 2 and sent[0] == sent[1], sent
+        assert len(carrier.legs) == len(carrier.invites), carrier.invites
+        *_, leg = carrier.legs.values()
+        *_, branches = carrier.invites.values()
+        first, second = branches.values()
+        assert first == second, branches
         (record,) = until("the call has ended", lambda: [record for record in world.records(leg) if record.get("ended_at")])
         assert record["blame"] == "carrier", record
         assert not place_calls(world, trunk, 3, [world[1]])
