@@ -28,7 +28,8 @@ async fn with_hosts(node: Node, hosts: &[String]) -> Node {
 async fn await_calls(node: &Node, count: &str) {
     let server = node.postgres.as_ref().unwrap();
     until_async("the primary has the records", async || {
-        (server.query("SELECT count(*) FROM calls") == count).then_some(())
+        let has_table = server.query("SELECT to_regclass('calls')") == "calls";
+        (has_table && server.query("SELECT count(*) FROM calls") == count).then_some(())
     })
     .await;
 }
