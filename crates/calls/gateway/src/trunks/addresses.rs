@@ -15,7 +15,7 @@ use tandem_sip_proto::Flow;
 use tandem_sip_proto::locate::Destination;
 use tokio::sync::oneshot;
 
-use super::monitor::is_same;
+use super::requests::is_same;
 
 /// How long a DNS result is kept. Records with a shorter lifetime are looked up by each call anyway.
 const LOOKUP_LIFETIME: Duration = Duration::from_secs(60);

@@ -8,4 +8,5 @@ mod binding;
 pub(crate) mod monitor;
 pub(crate) mod path_probes;
 pub(crate) mod planner;
+mod requests;
 mod turns;

@@ -30,6 +30,7 @@ use tandem_telemetry::{instruments, now as wall_clock};
 
 use super::binding::{binding, probe_uri};
 use super::path_probes::unanswered;
+use super::requests::{call_id, is_same};
 use super::turns::Turns;
 use crate::command::TrunkPlan;
 use crate::config::GatewayConfig;
@@ -663,16 +664,6 @@ impl TrunkMonitor {
             Work::Probe(_) => None,
         }
     }
-}
-
-/// Whether two flows lead from the same address to the same target, even over different connections.
-pub(crate) fn is_same(one: &Flow, other: &Flow) -> bool {
-    (one.transport, one.peer, one.name) == (other.transport, other.peer, other.name)
-        && one.local.ip() == other.local.ip()
-}
-
-pub(super) fn call_id() -> String {
-    format!("{:032x}", rand::random::<u128>())
 }
 
 /// The result of a probe as a metric label.

@@ -12,7 +12,7 @@ use tandem_sip_io::{CommandSender, Locals};
 use tandem_sip_proto::{Endpoint, Failure, Flow, Probe, TlsFailure, Transport};
 use tokio::sync::oneshot;
 
-use super::monitor::{call_id, is_same};
+use super::requests::{call_id, is_same};
 use crate::command::{GatewayCommand, ProbeOrder};
 use crate::config::GatewayConfig;
 use crate::token::Token;
