@@ -251,7 +251,11 @@ fn callee_that_is_removed_on_its_way_ends_once() {
     // The backup's gateway gets the call only after its callee is removed.
     cluster.signal(US, "STOP");
     carriers.fail_in_tokyo();
-    cluster.ask(AP, "livekit.RoomService/RemoveParticipant", &callee);
+    let remove = "/twirp/livekit.RoomService/RemoveParticipant";
+    let (status, answer) = post(cluster.http(AP), remove, &callee).expect("it answers");
+    // The stopped gateway may be the call's standby. A repeated request would find no participant.
+    let is_uncopied = answer.to_string().contains("has not reached its standby");
+    assert!(status == 200 || is_uncopied, "{answer}");
     cluster.signal(US, "CONT");
     assert_eq!(carriers.only_record()["reason"], "removed");
     assert!(carriers.backup.try_receive_datagram().is_none());
