@@ -1,10 +1,12 @@
 //! Asks the DNS the questions of RFC 3263.
 //!
 //! A question that has failed, or is overdue, counts as an empty answer, so the look-up goes on to the backup, the next
-//! transport or the plain address. An overdue answer is awaited only while there is no target at all.
+//! transport or the plain address. An overdue answer gets a grace period if it could give the first target, and is
+//! awaited beyond that only while there is no target at all.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::pin::pin;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
@@ -12,14 +14,57 @@ use futures::stream::{FuturesOrdered, FuturesUnordered};
 use futures::{FutureExt as _, StreamExt as _};
 use hickory_resolver::proto::rr::{Name, RData, RecordType};
 use tandem_dns::{Answer, DnsClient};
+use tandem_limits::RecentMap;
 use tandem_sip_proto::locate::{
     Abilities, Answers, Destination, Located, Naptr, Question, Srv, Target,
 };
+use tandem_tasks::lock;
+use tokio::time::{Instant, timeout_at};
 
 /// The most questions for one full name: a foreign name server chooses how many names its answers have.
 const MAX_QUESTIONS: usize = 48;
+/// How long a query gets no grace period after it has been awaited in vain (RFC 8767 §5).
+const FAILURE_LIFETIME: Duration = Duration::from_secs(30);
+/// The most failed queries that are remembered.
+const MAX_FAILURES: usize = 4096;
 
-type Queries = FuturesUnordered<BoxFuture<'static, (Question, Answer)>>;
+/// A question for addresses has one query for each IP family.
+type Query = (Question, RecordType);
+type Queries = FuturesUnordered<BoxFuture<'static, (Query, Answer)>>;
+
+/// The further wait for overdue queries. All look-ups share it.
+pub(crate) struct GracePeriod {
+    length: Duration,
+    /// The failures that `dns` remembers do not serve here: they include a slow query whose answer is still on its way.
+    failed_at: Mutex<RecentMap<(String, RecordType), Option<Instant>>>,
+}
+
+impl GracePeriod {
+    pub(crate) fn new(length: Duration) -> Self {
+        Self {
+            length,
+            failed_at: Mutex::new(RecentMap::new(MAX_FAILURES)),
+        }
+    }
+
+    /// The end of the wait for a query that has just become overdue.
+    fn end(&self, query: &Query) -> Instant {
+        let now = Instant::now();
+        match lock(&self.failed_at).get(&Self::key(query)) {
+            Some(Some(at)) if now < *at + FAILURE_LIFETIME => now,
+            Some(_) | None => now + self.length,
+        }
+    }
+
+    fn note_failure(&self, query: &Query) {
+        *lock(&self.failed_at).entry(Self::key(query)) = Some(Instant::now());
+    }
+
+    fn key((question, kind): &Query) -> (String, RecordType) {
+        let (Question::Naptr(name) | Question::Srv(name) | Question::Addresses(name)) = question;
+        (name.clone(), *kind)
+    }
+}
 
 /// The targets of the first full name that has any. Each name gets the whole procedure, so that the records of two search
 /// domains never mix. `None` if there are no targets, and a question has failed.
@@ -32,7 +77,7 @@ pub(crate) async fn first_targets(
     let mut without_targets = FuturesUnordered::new();
     let mut slow = pin!(tokio::time::sleep(soft_timeout));
     loop {
-        running.extend(waiting.next().map(Locator::with_timely_answers));
+        running.extend(waiting.next().map(Locator::with_best_answers));
         tokio::select! {
             located = running.next() => match located {
                 Some(locator) if locator.targets.is_empty() => without_targets.push(locator.with_late_answers()),
@@ -42,7 +87,7 @@ pub(crate) async fn first_targets(
             // In an outage, the delays of all search domains would add up. The results still count in their order.
             () = &mut slow, if waiting.len() > 0 => {
                 for locator in &mut waiting {
-                    running.push_back(locator.with_timely_answers());
+                    running.push_back(locator.with_best_answers());
                 }
             }
         }
@@ -60,6 +105,9 @@ pub(crate) async fn first_targets(
 /// The look-up of one full name.
 pub(crate) struct Locator<'a> {
     dns: &'a DnsClient,
+    grace: &'a GracePeriod,
+    /// No grace period lasts beyond this.
+    grace_limit: Instant,
     abilities: &'a Abilities,
     destination: Destination,
     /// Orders SRV records of equal priority.
@@ -69,6 +117,8 @@ pub(crate) struct Locator<'a> {
     question_count: usize,
     timely: Queries,
     overdue: Queries,
+    /// Has an entry for each overdue query.
+    grace_ends: Vec<(Query, Instant)>,
     has_failure: bool,
     targets: Vec<Target>,
 }
@@ -76,11 +126,15 @@ pub(crate) struct Locator<'a> {
 impl<'a> Locator<'a> {
     pub(crate) fn new(
         dns: &'a DnsClient,
+        grace: &'a GracePeriod,
+        grace_limit: Instant,
         abilities: &'a Abilities,
         destination: Destination,
     ) -> Self {
         Self {
             dns,
+            grace,
+            grace_limit,
             abilities,
             destination,
             random: rand::random(),
@@ -88,6 +142,7 @@ impl<'a> Locator<'a> {
             question_count: 0,
             timely: Queries::new(),
             overdue: Queries::new(),
+            grace_ends: Vec::new(),
             has_failure: false,
             targets: Vec::new(),
         }
@@ -96,11 +151,11 @@ impl<'a> Locator<'a> {
     /// Goes on until only overdue questions are left.
     async fn with_timely_answers(mut self) -> Self {
         loop {
-            while let Some((question, answer)) = self.timely.next().await {
-                self.take(question, answer);
+            while let Some((query, answer)) = self.timely.next().await {
+                self.take(query, answer);
             }
-            while let Some(Some((question, answer))) = self.overdue.next().now_or_never() {
-                self.take(question, answer);
+            while let Some(Some((query, answer))) = self.overdue.next().now_or_never() {
+                self.take(query, answer);
             }
             let questions =
                 match self
@@ -120,19 +175,81 @@ impl<'a> Locator<'a> {
         }
     }
 
+    /// Goes on until no query in its grace period could give the first target.
+    async fn with_best_answers(mut self) -> Self {
+        loop {
+            self = self.with_timely_answers().await;
+            let ends = self.grace_ends.iter();
+            let important = ends.filter(|(query, _)| self.could_come_first(query));
+            let Some(end) = important.map(|(_, end)| *end).max() else {
+                return self;
+            };
+            let Ok(Some((query, answer))) = timeout_at(end, self.overdue.next()).await else {
+                for (query, _) in self.grace_ends.iter().filter(|(_, at)| *at <= end) {
+                    self.grace.note_failure(query);
+                }
+                return self;
+            };
+            self.take(query, answer);
+        }
+    }
+
+    /// Whether the answer could give a target that is as good as the best known one. It tries a placeholder as the answer,
+    /// so that the rules for the order stay in [`Destination::locate`].
+    fn could_come_first(&self, (question, kind): &Query) -> bool {
+        let v4 = IpAddr::from(Ipv4Addr::UNSPECIFIED);
+        let v6 = IpAddr::from(Ipv6Addr::UNSPECIFIED);
+        let mut answers = self.answers.clone();
+        match question {
+            Question::Naptr(_) => return true,
+            Question::Srv(name) => {
+                let target = "placeholder.invalid".to_owned();
+                answers.addresses.insert(target.clone(), vec![v4, v6]);
+                let record = Srv {
+                    priority: 0,
+                    weight: 0,
+                    port: 0,
+                    target,
+                };
+                answers.srv.insert(name.clone(), vec![record]);
+            }
+            Question::Addresses(name) => {
+                let ips = answers.addresses.entry(name.clone()).or_default();
+                ips.push(if *kind == RecordType::A { v4 } else { v6 });
+                ips.sort_by_key(IpAddr::is_ipv6);
+                // The host wins against the others of its priority.
+                for record in answers.srv.values_mut().flatten() {
+                    record.priority = record
+                        .priority
+                        .saturating_mul(2)
+                        .saturating_add(u16::from(record.target != *name));
+                }
+            }
+        }
+        match self
+            .destination
+            .locate(self.abilities, &answers, self.random)
+        {
+            Located::Found(targets) => targets
+                .first()
+                .is_some_and(|first| first.address.ip().is_unspecified()),
+            Located::Ask(_) => false,
+        }
+    }
+
     /// Goes on until there is a target, or no question is left.
     async fn with_late_answers(mut self) -> Self {
         while self.targets.is_empty()
-            && let Some((question, answer)) = self.overdue.next().await
+            && let Some((query, answer)) = self.overdue.next().await
         {
-            self.take(question, answer);
-            self = self.with_timely_answers().await;
+            self.take(query, answer);
+            self = self.with_best_answers().await;
         }
         self
     }
 
     fn ask(&mut self, question: &Question) {
-        self.take(question.clone(), Answer::Records(Vec::new()));
+        add(&mut self.answers, question.clone(), Vec::new());
         match question {
             Question::Naptr(name) => self.query(question, name, RecordType::NAPTR),
             Question::Srv(name) => self.query(question, name, RecordType::SRV),
@@ -151,20 +268,29 @@ impl<'a> Locator<'a> {
         // An invalid name has no records.
         if let Ok(mut name) = Name::from_utf8(name) {
             name.set_fqdn(true);
-            let question = question.clone();
+            let query = (question.clone(), kind);
             let answer = self.dns.ask(name, kind);
             self.timely
-                .push(answer.map(|answer| (question, answer)).boxed());
+                .push(answer.map(|answer| (query, answer)).boxed());
         }
     }
 
-    fn take(&mut self, question: Question, answer: Answer) {
+    fn take(&mut self, query: Query, answer: Answer) {
+        if let Some(index) = self.grace_ends.iter().position(|(one, _)| *one == query) {
+            self.grace_ends.swap_remove(index);
+            if matches!(answer, Answer::Failed) {
+                self.grace.note_failure(&query);
+            }
+        }
         match answer {
-            Answer::Records(records) => add(&mut self.answers, question, records),
+            Answer::Records(records) => add(&mut self.answers, query.0, records),
             Answer::Failed => self.has_failure = true,
-            Answer::Overdue(pending) => self
-                .overdue
-                .push(pending.map(|answer| (question, answer)).boxed()),
+            Answer::Overdue(pending) => {
+                let end = self.grace.end(&query).min(self.grace_limit);
+                self.grace_ends.push((query.clone(), end));
+                self.overdue
+                    .push(pending.map(|answer| (query, answer)).boxed());
+            }
         }
     }
 }

@@ -15,7 +15,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
 use crate::Locals;
-use crate::locator::{Locator, first_targets};
+use crate::locator::{GracePeriod, Locator, first_targets};
 
 /// The most look-ups at the same time. Further ones fail with [`LookupError::Busy`].
 const LOOKUPS_BOUND: usize = 1024;
@@ -29,8 +29,10 @@ pub struct ResolverConfig {
     pub search_list: SearchList,
     /// The time limit for one query; 1 s by default. Each query is sent twice.
     pub timeout: Duration,
-    /// How long a query may delay a look-up that has targets without it; 400 ms by default.
+    /// How long a query may delay a look-up that has better targets without it; 400 ms by default.
     pub soft_timeout: Duration,
+    /// How much longer a query may take if it could give the first target; 1.6 s by default.
+    pub grace_period: Duration,
     /// The time limit for a destination; 4 s by default.
     pub total_timeout: Duration,
     /// Networks that are never called, such as this node's internal ones; empty by default. Unspecified addresses
@@ -45,6 +47,7 @@ impl Default for ResolverConfig {
             search_list: SearchList::default(),
             timeout: Duration::from_secs(1),
             soft_timeout: SOFT_TIMEOUT,
+            grace_period: Duration::from_millis(1600),
             total_timeout: Duration::from_secs(4),
             refused: RefusedNetworks::default(),
         }
@@ -147,6 +150,7 @@ impl Resolver {
         let stop = Arc::new(tokio::sync::Notify::new());
         let search = Arc::new(Search {
             dns,
+            grace: GracePeriod::new(config.grace_period),
             config,
             locals,
         });
@@ -291,6 +295,7 @@ async fn serve(
 /// The DNS client and settings that all look-ups share.
 struct Search {
     dns: DnsClient,
+    grace: GracePeriod,
     config: ResolverConfig,
     locals: Locals,
 }
@@ -303,6 +308,8 @@ impl Search {
         options: FlowOptions,
     ) -> LookupResult {
         let abilities = self.locals.abilities();
+        // The last quarter is for the questions that follow from a late answer.
+        let grace_limit = tokio::time::Instant::now() + self.config.total_timeout * 3 / 4;
         let locators = self
             .config
             .search_list
@@ -311,6 +318,8 @@ impl Search {
             .map(|host| {
                 Locator::new(
                     &self.dns,
+                    &self.grace,
+                    grace_limit,
                     &abilities,
                     Destination {
                         host,

@@ -10,6 +10,9 @@ use hickory_resolver::proto::op::{Message, MessageType, OpCode, ResponseCode};
 use hickory_resolver::proto::rr::rdata::{A, NAPTR, SRV};
 use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
 
+/// How late the answer to a `slow` question is.
+const DELAY: Duration = Duration::from_millis(200);
+
 fn name(text: &str) -> Name {
     let mut name = Name::from_utf8(text).expect("a name");
     name.set_fqdn(true);
@@ -64,6 +67,16 @@ fn records(host: &str, kind: RecordType) -> Vec<RData> {
         (_, RecordType::A) if host.starts_with("naptr.") || host.starts_with("aaaa.") => {
             vec![address(2)]
         }
+        (_, RecordType::SRV) if host.starts_with("_sip._udp.equal.") => {
+            let other = host.replace("_sip._udp.equal", "host");
+            vec![srv(1, 5071, &other), srv(1, 5072, "b.two.test")]
+        }
+        ("naptr.slow.test.", RecordType::NAPTR) => {
+            vec![naptr(10, b"SIP+D2T", "_sip._tcp.two.test")]
+        }
+        ("_sip._udp.web.slow.test.", RecordType::SRV) => vec![srv(1, 5071, "a.two.test")],
+        (_, RecordType::A) if host.starts_with("web.") => vec![address(5)],
+        ("host.slow.test.", RecordType::A) => vec![address(6)],
         ("_sip._udp.brief.test.", RecordType::SRV) => vec![srv(1, 5071, "a.brief.test")],
         ("a.brief.test.", RecordType::A) => vec![address(4)],
         ("inner.test.", RecordType::A) => vec![RData::A(A(Ipv4Addr::new(10, 0, 0, 1)))],
@@ -71,10 +84,11 @@ fn records(host: &str, kind: RecordType) -> Vec<RData> {
     }
 }
 
-/// The first label of a name says which question fails. The second says how: `silent` or `servfail`.
+/// The first label of a name says which question fails. The second says how: `silent`, `servfail` or `slow`.
 fn has_fault(host: &str, kind: RecordType) -> bool {
     host.starts_with("host.")
         || host.starts_with("_sip._udp.udp.")
+        || host.starts_with("_sip._udp.web.")
         || (host.starts_with("naptr.") && kind == RecordType::NAPTR)
         || (host.starts_with("aaaa.") && kind == RecordType::AAAA)
 }
@@ -106,9 +120,17 @@ impl NameServer {
                 if let Ok((length, from)) = socket.recv_from(&mut buffer) {
                     count.fetch_add(1, Ordering::AcqRel);
                     if !down.load(Ordering::Acquire)
-                        && let Some(answer) = respond(&buffer[..length])
+                        && let Some((answer, is_slow)) = respond(&buffer[..length])
                     {
-                        socket.send_to(&answer, from).expect("sent");
+                        if is_slow {
+                            let socket = socket.try_clone().expect("cloned");
+                            std::thread::spawn(move || {
+                                std::thread::sleep(DELAY);
+                                socket.send_to(&answer, from).expect("sent");
+                            });
+                        } else {
+                            socket.send_to(&answer, from).expect("sent");
+                        }
                     }
                 }
             }
@@ -128,12 +150,15 @@ impl NameServer {
     }
 }
 
-fn respond(octets: &[u8]) -> Option<Vec<u8>> {
+/// The answer, and whether it is sent late.
+fn respond(octets: &[u8]) -> Option<(Vec<u8>, bool)> {
     let asked = Message::from_vec(octets).expect("a question");
     let mut answer = Message::new(asked.metadata.id, MessageType::Response, OpCode::Query);
     let query = asked.queries[0].clone();
     let host = query.name().to_lowercase().to_utf8();
-    if !has_fault(&host, query.query_type()) {
+    let is_faulty = has_fault(&host, query.query_type());
+    let is_slow = is_faulty && host.contains(".slow.");
+    if !is_faulty || is_slow {
         let ttl = if host.contains("brief.") { 0 } else { 300 };
         for data in records(&host, query.query_type()) {
             answer.add_answer(Record::from_rdata(query.name().clone(), ttl, data));
@@ -144,5 +169,5 @@ fn respond(octets: &[u8]) -> Option<Vec<u8>> {
         answer.metadata.response_code = ResponseCode::ServFail;
     }
     answer.add_query(query);
-    Some(answer.to_vec().expect("written"))
+    Some((answer.to_vec().expect("written"), is_slow))
 }

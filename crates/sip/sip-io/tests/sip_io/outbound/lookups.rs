@@ -192,6 +192,7 @@ fn impatient(server: &NameServer) -> ResolverConfig {
         name_servers: vec![server.address],
         timeout: 2 * TIMEOUT,
         soft_timeout: Duration::from_millis(50),
+        grace_period: Duration::from_millis(200),
         total_timeout: 2 * TIMEOUT,
         ..ResolverConfig::default()
     }
@@ -212,6 +213,7 @@ fn failed_question_counts_as_empty_while_a_target_remains() {
             ("backup", "UDP 127.0.0.2:5071"),
             ("main", "UDP 127.0.0.3:5072"),
             ("udp", "TCP 127.0.0.2:5073"),
+            ("web", "UDP 127.0.0.5:5060"),
             ("naptr", "UDP 127.0.0.2:5060"),
             ("aaaa", "UDP 127.0.0.2:5060"),
         ] {
@@ -221,6 +223,51 @@ fn failed_question_counts_as_empty_while_a_target_remains() {
     }
     let found = look_up(&resolver, "sip:host.servfail.test");
     assert_eq!(found, Err(LookupError::Unanswered));
+    owner.shutdown();
+    server.end();
+}
+
+#[test]
+fn only_answers_that_could_come_first_are_awaited() {
+    for (host, expected) in [
+        ("web.slow", &["UDP 127.0.0.2:5071"][..]),
+        ("naptr.slow", &["TCP 127.0.0.2:5073"]),
+        ("main.slow", &["UDP 127.0.0.3:5072", "UDP 127.0.0.6:5071"]),
+        ("equal.slow", &["UDP 127.0.0.3:5072", "UDP 127.0.0.6:5071"]),
+        ("backup.silent", &["UDP 127.0.0.2:5071"]),
+    ] {
+        let server = NameServer::start();
+        let config = ResolverConfig {
+            grace_period: 2 * TIMEOUT,
+            ..impatient(&server)
+        };
+        let (resolver, owner) = Resolver::start(config, locals()).expect("started");
+        let mut found = targets(look_up(&resolver, &format!("sip:{host}.test")));
+        found.sort();
+        assert_eq!(found, expected, "{host}");
+        owner.shutdown();
+        server.end();
+    }
+}
+
+#[test]
+fn silent_question_gets_one_grace_period() {
+    let server = NameServer::start();
+    let grace_period = Duration::from_millis(1500);
+    let config = ResolverConfig {
+        grace_period,
+        ..impatient(&server)
+    };
+    let (resolver, owner) = Resolver::start(config, locals()).expect("started");
+    let is_delayed = || {
+        let start = std::time::Instant::now();
+        let found = look_up(&resolver, "sip:main.silent.test");
+        assert_eq!(targets(found), ["UDP 127.0.0.3:5072"]);
+        start.elapsed() >= grace_period
+    };
+    assert!(is_delayed());
+    // A busy machine may delay a single look-up.
+    assert!((0..3).any(|_| !is_delayed()));
     owner.shutdown();
     server.end();
 }
