@@ -26,6 +26,7 @@ use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig};
 
 pub(crate) use failure::failure_of;
 pub(crate) use layer::TlsLayer;
+use pinned::Setting;
 use purpose::allows_client_auth;
 use sni::SniResolver;
 pub use validity::Validity;
@@ -308,14 +309,16 @@ fn verifier(files: &TlsFiles, provider: &CryptoProvider) -> Result<DomainVerifie
     if files.ca.is_none() {
         verifier.trust_public_cas();
     }
-    for file in files.ca.iter().chain(&files.extra_ca) {
+    let ca = files.ca.iter().map(|file| (file, Setting::Ca));
+    let extra_ca = files.extra_ca.iter().map(|file| (file, Setting::ExtraCa));
+    for (file, setting) in ca.chain(extra_ca) {
         let trusted = certificates(file)?;
         if trusted.is_empty() {
             return Err(no_authority(file, "it has no certificate"));
         }
         trusted
             .into_iter()
-            .try_for_each(|certificate| verifier.trust(certificate))
+            .try_for_each(|certificate| verifier.trust(certificate, setting))
             .map_err(|error| no_authority(file, error))?;
     }
     Ok(verifier)

@@ -16,13 +16,20 @@ use x509_parser::extensions::GeneralName;
 use super::Validity;
 use super::names::{covers, sip_domain};
 
+/// The setting that names a file of trusted certificates.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Setting {
+    Ca,
+    ExtraCa,
+}
+
 /// A certificate in a file of CAs, for the case that a server shows this very one.
 #[derive(Debug)]
 pub(super) struct PinnedCertificate {
     pub(super) der: CertificateDer<'static>,
     pub(super) key: SubjectPublicKeyInfoDer<'static>,
     /// Whether it may also vouch for other certificates.
-    pub(super) is_ca: bool,
+    pub(super) may_sign: bool,
     /// Domains and addresses, from the SAN and the CN.
     names: Vec<String>,
     validity: Validity,
@@ -30,17 +37,12 @@ pub(super) struct PinnedCertificate {
 
 impl PinnedCertificate {
     /// `None` if the certificate is malformed.
-    pub(super) fn new(der: &CertificateDer<'static>) -> Option<Self> {
+    pub(super) fn new(der: &CertificateDer<'static>, setting: Setting) -> Option<Self> {
         let (_, certificate) = x509_parser::parse_x509_certificate(der).ok()?;
-        // Old roots have no extensions.
-        let is_ca = match certificate.basic_constraints().ok()? {
-            Some(constraints) => constraints.value.ca,
-            None => certificate.subject() == certificate.issuer(),
-        };
         Some(Self {
             der: der.clone(),
             key: certificate.public_key().raw.to_vec().into(),
-            is_ca,
+            may_sign: may_sign(&certificate, setting),
             names: names(&certificate),
             validity: Validity::of(der)?,
         })
@@ -84,6 +86,48 @@ impl PinnedCertificate {
             .map(|()| HandshakeSignatureValid::assertion())
             .ok_or(CertificateError::BadSignature.into())
     }
+}
+
+/// `openssl req -x509` marks a server's certificate as a CA too, so only the key usage and the names tell the two apart.
+fn may_sign(certificate: &X509Certificate<'_>, setting: Setting) -> bool {
+    let usage = certificate.key_usage().ok().flatten();
+    let has_cert_sign = usage.is_some_and(|usage| usage.value.key_cert_sign());
+    match setting {
+        // Private CAs in `ca` may have a domain as their CN, or lack the mark of a CA, and must work after an upgrade.
+        Setting::Ca => has_cert_sign || !has_host_in_san(certificate),
+        Setting::ExtraCa => {
+            let is_of_host = has_host_in_san(certificate) || has_host_in_cn(certificate);
+            is_ca(certificate) && (has_cert_sign || !is_of_host)
+        }
+    }
+}
+
+fn is_ca(certificate: &X509Certificate<'_>) -> bool {
+    match certificate.basic_constraints() {
+        Ok(Some(constraints)) => constraints.value.ca,
+        // Old roots have no extensions.
+        Ok(None) => certificate.subject() == certificate.issuer(),
+        Err(_) => false,
+    }
+}
+
+fn has_host_in_san(certificate: &X509Certificate<'_>) -> bool {
+    let extension = certificate.subject_alternative_name().ok().flatten();
+    extension
+        .iter()
+        .flat_map(|extension| &extension.value.general_names)
+        .any(|name| matches!(name, GeneralName::DNSName(_) | GeneralName::IPAddress(_)))
+}
+
+/// A single word, such as `root`, is as likely the name of a CA.
+fn has_host_in_cn(certificate: &X509Certificate<'_>) -> bool {
+    certificate
+        .subject()
+        .iter_common_name()
+        .filter_map(|name| name.as_str().ok())
+        .any(|name| {
+            name.contains(['.', ':']) && ServerName::try_from(name.trim_start_matches("*.")).is_ok()
+        })
 }
 
 #[expect(

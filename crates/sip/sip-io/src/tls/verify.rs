@@ -10,7 +10,7 @@ use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, Sign
 use webpki::EndEntityCert;
 
 use super::names::sip_domain;
-use super::pinned::PinnedCertificate;
+use super::pinned::{PinnedCertificate, Setting};
 
 /// Verifies that a certificate is valid for the requested domain (RFC 5922 §7).
 ///
@@ -39,10 +39,14 @@ impl DomainVerifier {
     }
 
     /// Trusts a certificate itself, and those that it signs if it is a CA.
-    pub(super) fn trust(&mut self, certificate: CertificateDer<'static>) -> Result<(), Error> {
-        let pinned = PinnedCertificate::new(&certificate);
+    pub(super) fn trust(
+        &mut self,
+        certificate: CertificateDer<'static>,
+        setting: Setting,
+    ) -> Result<(), Error> {
+        let pinned = PinnedCertificate::new(&certificate, setting);
         // webpki lets every root sign, so the key of a PBX could otherwise vouch for the name of a carrier.
-        if pinned.as_ref().is_none_or(|pinned| pinned.is_ca) {
+        if pinned.as_ref().is_none_or(|pinned| pinned.may_sign) {
             self.roots.add(certificate)?;
         }
         self.pinned.extend(pinned);

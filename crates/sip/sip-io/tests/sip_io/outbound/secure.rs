@@ -351,22 +351,63 @@ fn pinned_certificate_counts_for_its_names_while_it_is_valid() {
 #[test]
 fn pinned_server_certificate_signs_no_others() {
     let authority = Authority::new();
-    let of_pbx = params(|params| params.is_ca = IsCa::ExplicitNoCa);
-    let key = KeyPair::generate().expect("a key");
-    let pinned = of_pbx.self_signed(&key).expect("signed").pem();
-    let files = TlsFiles {
-        extra_ca: Some(authority.write("pinned.pem", &pinned)),
-        ..authority.files()
-    };
-    let pbx = Authority {
-        issuer: Issuer::new(of_pbx, key),
-        ..Authority::new()
-    };
-    let server = server(&pbx.identity(&[dns(NAME)]), None);
-    assert_eq!(
-        call_busy(files, server, NAME),
-        failed(TlsFailure::UnknownCa)
-    );
+    let ca = || IsCa::Ca(BasicConstraints::Unconstrained);
+    // The last two columns say whether it signs in `ca` and in `extra_ca`.
+    for (is_ca, san, common_name, has_cert_sign, signs) in [
+        (
+            IsCa::ExplicitNoCa,
+            "pbx.example",
+            "pbx",
+            false,
+            [false, false],
+        ),
+        (ca(), "pbx.example", "pbx", false, [false, false]),
+        (ca(), "192.0.2.1", "pbx", false, [false, false]),
+        (ca(), "", "pbx.example", false, [true, false]),
+        (ca(), "", "*.pbx.example", false, [true, false]),
+        (ca(), "", "2001:db8::1", false, [true, false]),
+        (IsCa::NoCa, "", "192.0.2.1", false, [true, false]),
+        (IsCa::ExplicitNoCa, "", "root", false, [true, false]),
+        (ca(), "", "root", false, [true, true]),
+        (ca(), "", "Example Inc. CA", false, [true, true]),
+        (ca(), "ca.example", "ca.example", true, [true, true]),
+    ] {
+        let names = Vec::from_iter((!san.is_empty()).then(|| san.to_owned()));
+        let mut params = CertificateParams::new(names).expect("names");
+        params.is_ca = is_ca;
+        params
+            .distinguished_name
+            .push(DnType::CommonName, common_name);
+        params
+            .key_usages
+            .extend(has_cert_sign.then_some(rcgen::KeyUsagePurpose::KeyCertSign));
+        let key = KeyPair::generate().expect("a key");
+        let pinned = params.self_signed(&key).expect("signed").pem();
+        let file = Some(authority.write("pinned.pem", &pinned));
+        let signer = Authority {
+            issuer: Issuer::new(params, key),
+            ..Authority::new()
+        };
+        let settings = [(file.clone(), None), (None, file)];
+        for ((ca, extra_ca), signs) in settings.into_iter().zip(signs) {
+            let files = TlsFiles {
+                ca,
+                extra_ca,
+                ..authority.files()
+            };
+            let outcome = if signs {
+                Report::Refused(486)
+            } else {
+                failed(TlsFailure::UnknownCa)
+            };
+            let server = server(&signer.identity(&[dns(NAME)]), None);
+            assert_eq!(
+                call_busy(files, server, NAME),
+                outcome,
+                "{san} {common_name}"
+            );
+        }
+    }
 }
 
 #[test]
