@@ -6,6 +6,7 @@ use std::time::Instant;
 use tandem_model::ProjectId;
 
 use crate::share::{Outcome, Share};
+use crate::streaks::Streaks;
 use crate::{Check, Problem};
 
 /// The most sources of one check in one project. Beyond it, the one that has not failed for longest is forgotten.
@@ -14,13 +15,15 @@ const MAX_SOURCES: usize = 20;
 const MAX_PROBLEMS: usize = 20;
 
 /// The problems of one process. The number of projects bounds its size.
-pub(crate) struct Board(BTreeMap<(Check, ProjectId), Vec<Source>>);
+pub(crate) struct Board {
+    sources: BTreeMap<(Check, ProjectId), Vec<Source>>,
+    streaks: Streaks,
+}
 
 /// Something that has failed lately. It outlasts its problems, so that the failures of a quiet trunk add up.
 struct Source {
     name: String,
     failed_at: Instant,
-    /// Since its first failure, so that healthy sources cost nothing.
     share: Share,
     entries: Vec<Entry>,
 }
@@ -34,18 +37,24 @@ struct Entry {
 
 impl Board {
     pub(crate) const fn new() -> Self {
-        Self(BTreeMap::new())
+        Self {
+            sources: BTreeMap::new(),
+            streaks: Streaks::new(),
+        }
     }
 
     /// Adds the occurrences of `problem` to those with the same source and text. Returns whether it is new.
     pub(crate) fn add(&mut self, problem: Problem, outcome: Outcome, now: Instant) -> bool {
         let check = problem.check;
-        let sources = self.0.entry((check, problem.project)).or_default();
+        let good_calls = self
+            .streaks
+            .end(check, problem.project, &problem.source, now);
+        let sources = self.sources.entry((check, problem.project)).or_default();
         sources.retain_mut(|source| source.expire(check, now));
         let mut source = sources
             .extract_if(.., |source| source.name == problem.source)
             .next()
-            .unwrap_or_else(|| Source::new(&problem.source, now));
+            .unwrap_or_else(|| Source::new(&problem.source, good_calls, now));
         if sources.len() == MAX_SOURCES {
             // The wrong numbers of healthy trunks must not displace a trunk that fails.
             let hidden = sources.iter().position(|source| !source.is_shown(check));
@@ -56,13 +65,39 @@ impl Board {
         is_new
     }
 
-    pub(crate) fn note_success(&mut self, check: Check, project: ProjectId, name: &str) {
-        let mut sources = self.0.get_mut(&(check, project)).into_iter().flatten();
+    pub(crate) fn note_success(
+        &mut self,
+        check: Check,
+        project: ProjectId,
+        name: &str,
+        now: Instant,
+    ) {
+        if check.is_judged_by_share() {
+            self.streaks.extend(check, project, name, now);
+        }
+        let mut sources = self
+            .sources
+            .get_mut(&(check, project))
+            .into_iter()
+            .flatten();
         if let Some(source) = sources.find(|source| source.name == name) {
             source.share.add(Outcome::Good);
             for entry in &mut source.entries {
                 entry.has_succeeded = true;
             }
+        }
+    }
+
+    /// Forgets the problem with this text. A source that has no other problem loses its bad calls too.
+    pub(crate) fn withdraw(&mut self, check: Check, project: ProjectId, name: &str, text: &str) {
+        if let Some(sources) = self.sources.get_mut(&(check, project)) {
+            sources.retain_mut(|source| {
+                if source.name != name {
+                    return true;
+                }
+                source.entries.retain(|entry| entry.problem.text != text);
+                !source.entries.is_empty()
+            });
         }
     }
 
@@ -76,11 +111,12 @@ impl Board {
         is_wanted: fn(Check) -> bool,
         now: Instant,
     ) -> Vec<Problem> {
-        self.0.retain(|(check, _), sources| {
+        self.streaks.expire(now);
+        self.sources.retain(|(check, _), sources| {
             sources.retain_mut(|source| source.expire(*check, now));
             !sources.is_empty()
         });
-        self.0
+        self.sources
             .iter()
             .filter(|((check, _), _)| is_wanted(*check))
             .flat_map(|((check, _), sources)| sources.iter().filter(|one| one.is_shown(*check)))
@@ -94,11 +130,11 @@ impl Board {
 }
 
 impl Source {
-    fn new(name: &str, now: Instant) -> Self {
+    fn new(name: &str, good_calls: u32, now: Instant) -> Self {
         Self {
             name: name.to_owned(),
             failed_at: now,
-            share: Share::default(),
+            share: Share::of_good_calls(good_calls),
             entries: Vec::new(),
         }
     }
@@ -159,7 +195,7 @@ mod tests {
         let mut board = Board::new();
         let now = Instant::now();
         board.add(occurrence(check, "own"), Failed, now);
-        board.note_success(check, ProjectId::DEFAULT, successful_source);
+        board.note_success(check, ProjectId::DEFAULT, successful_source, now);
         (0..3_600)
             .find(|age| board.problems(now + Duration::from_secs(*age)).is_empty())
             .expect("it ends")
@@ -187,7 +223,7 @@ mod tests {
                 if call % calls_per_failure == 0 {
                     board.add(occurrence(Check::ApplicationFailing, "rule"), Failed, now);
                 } else {
-                    board.note_success(Check::ApplicationFailing, ProjectId::DEFAULT, "rule");
+                    board.note_success(Check::ApplicationFailing, ProjectId::DEFAULT, "rule", now);
                 }
             }
             let problems = board.problems(now);
@@ -206,7 +242,7 @@ mod tests {
             };
             board.add(problem, Failed, now);
             for _ in 0..9 {
-                board.note_success(Check::CarrierFailing, ProjectId::DEFAULT, "trunk");
+                board.note_success(Check::CarrierFailing, ProjectId::DEFAULT, "trunk", now);
             }
         }
         assert_eq!(board.problems(now).len(), 5);
@@ -218,11 +254,57 @@ mod tests {
         let mut now = Instant::now();
         for is_shown in [false, false, true] {
             board.add(occurrence(Check::CarrierFailing, "trunk"), Failed, now);
-            board.note_success(Check::CarrierFailing, ProjectId::DEFAULT, "trunk");
+            board.note_success(Check::CarrierFailing, ProjectId::DEFAULT, "trunk", now);
             assert_eq!(!board.problems(now).is_empty(), is_shown);
             now += Duration::from_mins(2);
             assert_eq!(board.problems(now), []);
         }
+    }
+
+    #[test]
+    fn recent_good_calls_before_the_first_failure_count() {
+        let check = Check::CarrierFailing;
+        for (good_calls, idle_minutes, outcome, bad_calls, is_shown) in [
+            (150, 0, Failed, 3, false),
+            (150, 0, Failed, 7, true),
+            (150, 0, Suspect, 5, false),
+            (150, 0, Suspect, 26, true),
+            (150, 6, Suspect, 5, true),
+            (0, 0, Failed, 3, true),
+            (0, 0, Suspect, 5, true),
+        ] {
+            let mut board = Board::new();
+            let mut now = Instant::now();
+            for _ in 0..good_calls {
+                board.note_success(check, ProjectId::DEFAULT, "trunk", now);
+            }
+            now += Duration::from_mins(idle_minutes);
+            for _ in 0..bad_calls {
+                board.add(occurrence(check, "trunk"), outcome, now);
+                board.note_success(check, ProjectId::DEFAULT, "trunk", now);
+            }
+            let problems = board.problems(now);
+            assert_eq!(
+                !problems.is_empty(),
+                is_shown,
+                "{bad_calls} after {good_calls}"
+            );
+        }
+    }
+
+    #[test]
+    fn withdrawal_leaves_other_problems() {
+        let check = Check::CarrierFailing;
+        let mut board = Board::new();
+        let now = Instant::now();
+        let mistaken = Problem {
+            text: "mistaken".to_owned(),
+            ..occurrence(check, "trunk")
+        };
+        board.add(mistaken, Failed, now);
+        board.add(occurrence(check, "trunk"), Failed, now);
+        board.withdraw(check, ProjectId::DEFAULT, "trunk", "mistaken");
+        assert_eq!(board.problems(now), [occurrence(check, "trunk")]);
     }
 
     #[test]

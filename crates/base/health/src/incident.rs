@@ -91,7 +91,12 @@ impl<'a> Incident<'a> {
 
     /// Reports that the source has worked, which ends or shortens its problems.
     pub fn resolve(self) {
-        lock(&BOARD).note_success(self.check, self.project, self.source);
+        lock(&BOARD).note_success(self.check, self.project, self.source, Instant::now());
+    }
+
+    /// Ends the problem with this text at once, because it was raised by mistake.
+    pub fn withdraw(self, text: &str) {
+        lock(&BOARD).withdraw(self.check, self.project, self.source, text);
     }
 
     /// Reports the outcome of one attempt. The text of a failure is `failure`, followed by the error.

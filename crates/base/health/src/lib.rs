@@ -12,6 +12,7 @@ mod check;
 mod incident;
 mod problem;
 mod share;
+mod streaks;
 
 pub use check::{Check, Severity};
 pub use incident::{Incident, recent_losses, recent_problems, restore};

@@ -37,6 +37,13 @@ pub(crate) struct Share {
 }
 
 impl Share {
+    pub(crate) fn of_good_calls(calls: u32) -> Self {
+        Self {
+            calls: WINDOW.min(calls),
+            ..Self::default()
+        }
+    }
+
     pub(crate) fn add(&mut self, outcome: Outcome) {
         self.failed = self.failed << 1 | u128::from(outcome == Outcome::Failed);
         self.bad = self.bad << 1 | u128::from(outcome != Outcome::Good);

@@ -65,6 +65,11 @@ impl<'a> CarrierCheck<'a> {
             incident.raise(text);
         }
     }
+
+    /// Takes back the calls that were counted with this text, because they were not the carrier's.
+    pub fn withdraw(self, text: &str) {
+        self.0.withdraw(text);
+    }
 }
 
 /// The general cause of a reason, without its full stop.
@@ -88,6 +93,12 @@ pub(crate) fn count_end(record: &CallRecord) {
             "Let the carrier's UDP through to rtp.ports. Behind NAT, set rtp.advertised_ip to the public address.",
             "answered calls have received no audio",
         );
+    } else if has_never_rung(record) {
+        // A phone that is switched off ends a call in this way too.
+        CarrierCheck::new(project, trunk.as_str())
+            .0
+            .with_remedy("Ask your carrier why the calls do not reach their callees. To see them, run `tandem call list --reason no-answer`.")
+            .suspect("calls have ended with no-answer, and no callee has rung");
     } else if has_reached_callee(record) {
         count_good(project, trunk.as_str());
         if record.direction == Direction::Inbound {
@@ -111,6 +122,13 @@ fn has_no_audio(record: &CallRecord) -> bool {
         .is_some_and(|media| media.packets_received == 0)
         && record.times.duration() >= Some(MIN_SILENT_CALL)
         && !record.has_moved()
+}
+
+/// The carrier has sent 408, 480 or 487 at once, or only 100 until the timeout.
+fn has_never_rung(record: &CallRecord) -> bool {
+    record.direction == Direction::Outbound
+        && record.reason == Some(ReasonCode::NoAnswer)
+        && record.times.ringing.or(record.times.answered).is_none()
 }
 
 /// A busy callee shows as well as an answer does that the trunk works.

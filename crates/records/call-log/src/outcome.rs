@@ -313,6 +313,21 @@ mod tests {
         let stalled: End = |record| record.notice(ReasonCode::NoMedia);
         let busy: End = |record| record.reason = Some(ReasonCode::Busy);
         let unknown: End = |record| record.reason = Some(ReasonCode::CalleeUnknown);
+        let unrung: End = |record| record.reason = Some(ReasonCode::NoAnswer);
+        let rung: End = |record| {
+            record.times.ringing = Some(record.times.started);
+            record.reason = Some(ReasonCode::NoAnswer);
+        };
+        let cancelled: End = |record| record.reason = Some(ReasonCode::Cancelled);
+        assert!(is_named(
+            "ST_unrung",
+            &[unrung, cancelled, cancelled, cancelled, cancelled]
+        ));
+        assert!(!is_named(
+            "ST_rung",
+            &[unrung, rung, rung, rung, rung, rung]
+        ));
+        assert!(!is_named("ST_cancelled", &[cancelled]));
         assert!(is_named("ST_mute", &[mute]));
         assert!(is_named("ST_stalled", &[stalled]));
         assert!(is_named("ST_unknown", &[unknown]));

@@ -6,6 +6,7 @@
 use std::time::{Duration, Instant};
 
 use tandem_limits::{RecentMap, Source};
+use tandem_model::{ProjectId, TrunkId};
 
 /// The most sources that are remembered.
 const MAX_SOURCES: usize = 4096;
@@ -24,7 +25,11 @@ const MAX_ROUND_TRIP: Duration = Duration::from_secs(1);
 pub(crate) struct RejectedSources {
     scores: RecentMap<Source, i8>,
     challenges: RecentMap<Source, Challenges>,
+    warnings: RecentMap<Source, Option<Warning>>,
 }
+
+/// The project, the trunk and the text of a problem that names a source as a carrier's new address.
+type Warning = (ProjectId, TrunkId, String);
 
 /// The challenges since a source last sent credentials.
 #[derive(Default)]
@@ -38,6 +43,7 @@ impl RejectedSources {
         Self {
             scores: RecentMap::new(MAX_SOURCES),
             challenges: RecentMap::new(MAX_SOURCES),
+            warnings: RecentMap::new(MAX_SOURCES),
         }
     }
 
@@ -52,6 +58,17 @@ impl RejectedSources {
     pub(crate) fn note_miss(&mut self, source: Source) {
         let score = self.scores.entry(source);
         *score = (*score - MISS_PENALTY).max(-MAX_SCORE);
+    }
+
+    /// Remembers the latest warning about a source, because a scanner may begin with hits.
+    pub(crate) fn note_warning(&mut self, source: Source, warning: Warning) {
+        *self.warnings.entry(source) = Some(warning);
+    }
+
+    /// Returns the warning about a source once, when its misses outweigh its hits.
+    pub(crate) fn take_mistaken_warning(&mut self, source: Source) -> Option<Warning> {
+        self.scores.get(&source).filter(|score| **score < 0)?;
+        self.warnings.remove(&source).flatten()
     }
 
     /// Notes an INVITE without credentials. Returns whether its source has stopped answering challenges.
@@ -96,6 +113,21 @@ mod tests {
                 }
             }
             assert_eq!(was_named, is_carrier, "{calls}");
+        }
+    }
+
+    #[test]
+    fn warning_is_mistaken_once_misses_outweigh_hits() {
+        let mut sources = RejectedSources::new();
+        while !sources.note_hit(source()) {}
+        let trunk = TrunkId::try_new("ST_carrier").expect("an id");
+        sources.note_warning(source(), (ProjectId::DEFAULT, trunk, String::new()));
+        for is_mistaken in [false, true, false] {
+            sources.note_miss(source());
+            assert_eq!(
+                sources.take_mistaken_warning(source()).is_some(),
+                is_mistaken
+            );
         }
     }
 

@@ -26,11 +26,17 @@ impl Intake<'_> {
         let plane = &services.plane;
         if let Some(trunk) = self.trunk_of_number(reason, services) {
             if edge.rejected_sources().note_hit(source.into()) {
-                self.check_of(&trunk, services).count(
+                let project = self.project_of(&trunk, services);
+                let text = format!(
+                    "calls to its numbers come from {source}, and have failed with {reason}"
+                );
+                CarrierCheck::new(project, trunk.as_str()).count(
                     reason,
                     "Ask your carrier whether that is a new address of its own. Only then add it to the trunk's allowed_addresses.",
-                    format_args!("calls to its numbers come from {source}, and have failed with {reason}"),
+                    &text,
                 );
+                edge.rejected_sources()
+                    .note_warning(source.into(), (project, trunk, text));
             }
         } else if plane.matcher_of(self.project()).lists_source(source) {
             let carrier = self.carrier_name(services);
@@ -39,7 +45,11 @@ impl Intake<'_> {
                 "The carrier calls numbers that no inbound trunk has",
             );
         } else {
-            edge.rejected_sources().note_miss(source.into());
+            let sources = edge.rejected_sources();
+            sources.note_miss(source.into());
+            if let Some((project, trunk, text)) = sources.take_mistaken_warning(source.into()) {
+                CarrierCheck::new(project, trunk.as_str()).withdraw(&text);
+            }
         }
     }
 
@@ -80,14 +90,17 @@ impl Intake<'_> {
         }
     }
 
-    /// Only the operator can change a lent trunk.
     fn check_of<'a>(&self, trunk: &'a TrunkId, services: &Services) -> CarrierCheck<'a> {
-        let project = if services.plane.catalog_of(self.project()).is_lent(trunk) {
+        CarrierCheck::new(self.project_of(trunk, services), trunk.as_str())
+    }
+
+    /// Only the operator can change a lent trunk.
+    fn project_of(&self, trunk: &TrunkId, services: &Services) -> ProjectId {
+        if services.plane.catalog_of(self.project()).is_lent(trunk) {
             ProjectId::DEFAULT
         } else {
             self.project()
-        };
-        CarrierCheck::new(project, trunk.as_str())
+        }
     }
 
     /// The trunk that has the called number, but not the source. A trunk for all numbers refuses every scanner in that way.
