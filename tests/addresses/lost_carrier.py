@@ -52,7 +52,7 @@ def block(node, world, inbound=True, outbound="drop"):
         subprocess.run(["nft", f"table ip loss {{ {' '.join(chains)} }}"], check=True)
 
 
-def place(node, trunk, caller, ringing="15s"):
+def place(node, trunk, caller, ringing="20s"):
     request = {"sip_trunk_id": trunk, "sip_number": caller, "sip_call_to": ECHO_NUMBER, "room_name": caller}
     return node.ask("SIP/CreateSIPParticipant", request | {"wait_until_answered": True, "ringing_timeout": ringing}, timeout=30)
 
@@ -85,7 +85,7 @@ def calls_avoid_lost_path(carrier_class=EchoCarrier, count=100, **firewall):
         assert "carrier-failing" not in status_text(world[2])
 
         repair(world[1])
-        until("the path is used again", lambda: "path-lost" not in status_text(world[2]))
+        until("the path is used again", lambda: place(world[1], trunk, next(world.callers)) and "path-lost" not in status_text(world[2]))
 
 
 def calls_avoid_rejected_path():
@@ -97,7 +97,7 @@ def calls_avoid_lost_path_over_tcp():
 
 
 def calls_avoid_lost_path_without_options():
-    calls_avoid_lost_path(CarrierWithoutOptions, count=60)
+    calls_avoid_lost_path(CarrierWithoutOptions, count=120)
 
 
 def lost_responses_ring_nobody_twice():

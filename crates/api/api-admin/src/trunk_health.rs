@@ -12,7 +12,6 @@ use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{Handles, Outcome};
 use tandem_call_log::trunks::{RegistrationState, TargetState};
 use tandem_control_plane::ControlPlane;
-use tandem_dispatch::carrier_paths::{LostPath, Symptom};
 use tandem_model::TrunkId;
 use tandem_outbound::{Carriers, TrunkReport};
 use tandem_wire::admin as wire;
@@ -91,7 +90,9 @@ impl TrunkHealthService {
             name: name.unwrap_or_default(),
             project: catalog.project_id().to_string(),
             node_id: self.plane.node_id(),
-            fault: lost_path.as_ref().map_or_else(fault, describe_loss),
+            fault: lost_path
+                .as_ref()
+                .map_or_else(fault, |path| format!("no path to {}", path.peer)),
             targets: state.targets.iter().map(target).collect(),
             registration: state.registration.as_ref().map(registration),
             failure: failure.map(|failure| wire::TrunkFailure {
@@ -100,17 +101,6 @@ impl TrunkHealthService {
             }),
         }
     }
-}
-
-pub(crate) fn describe_loss(path: &LostPath) -> String {
-    let missing = match path.symptom {
-        Symptom::NoResponse => "response",
-        Symptom::NoAudio => "audio",
-    };
-    format!(
-        "this gateway gets no {missing} from the carrier at {}, but node {} does, so its calls are moved",
-        path.peer, path.witness
-    )
 }
 
 fn target(target: &TargetState) -> wire::TargetHealth {

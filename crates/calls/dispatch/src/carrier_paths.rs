@@ -26,6 +26,10 @@ const RESPONSE_PRECISION: Duration = Duration::from_millis(100);
 const CONFIRMATION_INTERVAL: Duration = Duration::from_secs(30);
 /// How often one call tries a path whose audio is lost, because OPTIONS cannot show that it has been repaired.
 const AUDIO_RETRY_INTERVAL: Duration = Duration::from_secs(300);
+/// The same for a carrier that ignores OPTIONS. That call is only delayed, because another gateway repeats it.
+const SIGNALLING_RETRY_INTERVAL: Duration = Duration::from_secs(30);
+/// How long a server that ignores OPTIONS must be silent. It may send no 100 either, while a mobile network seeks the phone.
+const MIN_UNPROBED_SILENCE: Duration = Duration::from_secs(8);
 /// How long an entry outlives its last use.
 const IDLE_TIME: Duration = Duration::from_secs(30);
 /// The same for a lost path that no trunk uses.
@@ -75,6 +79,18 @@ pub enum Reach {
     Traffic,
     /// Its OPTIONS has got a response.
     Responds,
+}
+
+impl Reach {
+    /// Whether it shows that a gateway which has missed the server for this long has lost its path.
+    #[must_use]
+    pub fn proves_loss(self, silence: Duration) -> bool {
+        match self {
+            Self::Silent => false,
+            Self::Traffic => silence >= MIN_UNPROBED_SILENCE,
+            Self::Responds => true,
+        }
+    }
 }
 
 /// A check that the adapter must carry out, and end with [`CarrierPaths::end_check`].
@@ -173,6 +189,8 @@ enum State {
         witness: u64,
         confirmed_at: Instant,
         has_substitutes: bool,
+        /// Set if only a call can show the repair, because the server ignores OPTIONS.
+        retry_at: Option<Instant>,
     },
     AudioLost {
         witness: u64,
@@ -298,7 +316,7 @@ impl CarrierPaths {
             return;
         };
         path.next_check = now + path.pause;
-        let Some((_, symptom)) = path.silence else {
+        let Some((silent_since, symptom)) = path.silence else {
             return;
         };
         // The server has responded during the check, and the present silence began after that.
@@ -306,8 +324,10 @@ impl CarrierPaths {
             path.check = CheckState::Wanted;
             return;
         }
-        path.state = path.state.after(finding, symptom, now);
-        if matches!(path.state, State::SignallingLost { .. }) {
+        path.state = path.state.after(finding, symptom, silent_since, now);
+        let is_heard_elsewhere =
+            matches!(finding, Finding::Witnessed { reach, .. } if reach != Reach::Silent);
+        if is_heard_elsewhere || path.loss().is_some() {
             path.pause = MIN_PAUSE;
             path.next_check = now + MIN_PAUSE;
         } else {
@@ -379,7 +399,7 @@ impl CarrierPaths {
         }
     }
 
-    /// The trunks whose calls and registrations other gateways should take. One whose audio is due for a retry is left out.
+    /// The trunks whose calls and registrations other gateways should take. One that is due for a trial call is left out.
     #[must_use]
     pub fn lost_trunks(&self, now: Instant) -> Vec<TrunkId> {
         let lost = self
@@ -398,11 +418,14 @@ impl CarrierPaths {
     pub fn detour(&mut self, peer: IpAddr, is_emergency: bool, now: Instant) -> Option<u64> {
         let path = self.lost_mut(peer)?;
         path.used_at = now;
-        if let State::AudioLost { retry_at, .. } = &mut path.state
-            && now >= *retry_at
-            && !is_emergency
-        {
-            *retry_at = now + AUDIO_RETRY_INTERVAL;
+        if path.is_retry_due(now) && !is_emergency {
+            match &mut path.state {
+                State::AudioLost { retry_at, .. } => *retry_at = now + AUDIO_RETRY_INTERVAL,
+                State::SignallingLost { retry_at, .. } => {
+                    *retry_at = Some(now + SIGNALLING_RETRY_INTERVAL)
+                }
+                State::Open | State::CarrierDown => {}
+            }
             return None;
         }
         path.loss().map(|(_, witness)| witness)
@@ -442,7 +465,7 @@ impl CarrierPaths {
         paths.filter_map(move |(address, path)| (address.ip() == peer).then_some(path))
     }
 
-    /// A loss of signalling comes before one of audio, because no call may try it.
+    /// A loss of signalling comes before one of audio, because it is the graver one.
     fn lost_mut(&mut self, peer: IpAddr) -> Option<&mut Path> {
         let mut paths = self.by_address.iter_mut().rev();
         let found = paths.find(|(address, path)| address.ip() == peer && path.loss().is_some());
@@ -514,7 +537,7 @@ impl Path {
     }
 
     fn is_retry_due(&self, now: Instant) -> bool {
-        matches!(self.state, State::AudioLost { retry_at, .. } if now >= retry_at)
+        self.state.retry_at().is_some_and(|at| now >= at)
     }
 
     /// A lost path is checked without a suspicion, because no call uses it that could show its repair.
@@ -539,8 +562,22 @@ impl Path {
 }
 
 impl State {
+    fn retry_at(self) -> Option<Instant> {
+        match self {
+            Self::SignallingLost { retry_at, .. } => retry_at,
+            Self::AudioLost { retry_at, .. } => Some(retry_at),
+            Self::Open | Self::CarrierDown => None,
+        }
+    }
+
     /// The state after a check in which the server has not responded to this gateway.
-    fn after(self, finding: Finding, symptom: Symptom, now: Instant) -> Self {
+    fn after(
+        self,
+        finding: Finding,
+        symptom: Symptom,
+        silent_since: Instant,
+        now: Instant,
+    ) -> Self {
         let Finding::Witnessed {
             node,
             reach,
@@ -549,15 +586,21 @@ impl State {
         else {
             return self;
         };
-        match (reach, symptom) {
-            (Reach::Silent, _) => Self::CarrierDown,
-            // A server that ignores OPTIONS may be ignoring nothing else, and its caller may be muted.
-            (Reach::Traffic, Symptom::NoAudio) => Self::Open,
-            (Reach::Traffic, Symptom::NoResponse) | (Reach::Responds, _) => Self::SignallingLost {
-                witness: node,
-                confirmed_at: now,
-                has_substitutes,
-            },
+        if reach == Reach::Silent {
+            return Self::CarrierDown;
+        }
+        let ignores_options = reach == Reach::Traffic;
+        // Without an OPTIONS or another request to compare, the caller may just be muted.
+        let is_muted = ignores_options && symptom == Symptom::NoAudio;
+        if is_muted || !reach.proves_loss(now.saturating_duration_since(silent_since)) {
+            return Self::Open;
+        }
+        let retry_at = self.retry_at().unwrap_or(now + SIGNALLING_RETRY_INTERVAL);
+        Self::SignallingLost {
+            witness: node,
+            confirmed_at: now,
+            has_substitutes,
+            retry_at: ignores_options.then_some(retry_at),
         }
     }
 }

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::time::Instant;
 
 use tandem_consensus::NodeId;
-use tandem_dispatch::carrier_paths::{CarrierServer, Reach};
+use tandem_dispatch::carrier_paths::CarrierServer;
 use tandem_model::TrunkId;
 
 use crate::lines::LineGateway;
@@ -51,7 +51,8 @@ impl TrunkChooser {
         while refusals.count() <= MAX_TRIES {
             let placed = self.planner(request, refusals).place(request);
             let node = placed.outcome.ok()?.node;
-            if self.carriers.ask(node, server, silent_since).await > Some(Reach::Silent) {
+            let reach = self.carriers.ask(node, server, silent_since).await;
+            if reach.is_some_and(|reach| reach.proves_loss(silent_since.elapsed())) {
                 return Some(node);
             }
             refusals.note_away(node);

@@ -2,13 +2,12 @@
 
 use tandem_call_log::trunks::{RegistrationStage, TargetHealth, TrunkState};
 use tandem_catalog::ClusterCatalog;
+use tandem_dispatch::carrier_paths::{LostPath, Symptom};
 use tandem_health::{Check, Problem};
 use tandem_model::TrunkId;
 use tandem_outbound::Outbound;
 
-use crate::trunk_health::describe_loss;
-
-pub(super) fn failing(outbound: &Outbound, cluster: &ClusterCatalog) -> Vec<Problem> {
+pub(super) fn failing(outbound: &Outbound, cluster: &ClusterCatalog, node: u64) -> Vec<Problem> {
     let problem = |check, trunk: &TrunkId, text: String| Problem {
         source: trunk.to_string(),
         ..Problem::new(check, text).in_project(cluster.projects().of_object(trunk.as_str()))
@@ -17,7 +16,7 @@ pub(super) fn failing(outbound: &Outbound, cluster: &ClusterCatalog) -> Vec<Prob
     for (trunk, report) in outbound.carriers().reports() {
         // The carrier is not down, whatever this gateway's own OPTIONS and calls show.
         if let Some(path) = &report.lost_path {
-            problems.push(problem(Check::PathLost, &trunk, describe_loss(path)));
+            problems.push(problem(Check::PathLost, &trunk, describe_loss(path, node)));
             continue;
         }
         let skipped = report.failure.map(|failure| {
@@ -31,12 +30,21 @@ pub(super) fn failing(outbound: &Outbound, cluster: &ClusterCatalog) -> Vec<Prob
     }
     let lost = outbound.carriers().lost_paths();
     let without_trunk = lost.iter().filter(|path| path.trunks.is_empty());
-    problems.extend(
-        without_trunk.map(|path| {
-            Problem::new(Check::PathLost, describe_loss(path)).in_project(path.project)
-        }),
-    );
+    problems.extend(without_trunk.map(|path| {
+        Problem::new(Check::PathLost, describe_loss(path, node)).in_project(path.project)
+    }));
     problems
+}
+
+fn describe_loss(path: &LostPath, node: u64) -> String {
+    let missing = match path.symptom {
+        Symptom::NoResponse => "response",
+        Symptom::NoAudio => "audio",
+    };
+    format!(
+        "node {node} gets no {missing} from the carrier at {}, but node {} does, so its calls are moved where their regions allow it",
+        path.peer, path.witness
+    )
 }
 
 fn faults(state: &TrunkState) -> impl Iterator<Item = String> {

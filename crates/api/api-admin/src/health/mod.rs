@@ -146,6 +146,7 @@ impl HealthChecks {
         problems.extend(carriers::failing(
             &self.outbound,
             &self.plane.cluster_catalog(),
+            self.plane.node_id(),
         ));
         let findings = self.diagnosis.node_findings().into_iter();
         problems.extend(findings.map(|finding| to_problem(ProjectId::DEFAULT, finding)));

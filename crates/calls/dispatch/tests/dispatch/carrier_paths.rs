@@ -69,7 +69,7 @@ fn verdicts() {
         (NoResponse, Finding::Responds, Verdict::Open),
         (NoResponse, Finding::Unwitnessed, Verdict::Open),
         (NoResponse, witnessed(Reach::Silent), Verdict::CarrierDown),
-        (NoResponse, witnessed(Reach::Traffic), Verdict::Lost),
+        (NoResponse, witnessed(Reach::Traffic), Verdict::Open),
         (NoResponse, witnessed(Reach::Responds), Verdict::Lost),
         (NoAudio, witnessed(Reach::Silent), Verdict::CarrierDown),
         (NoAudio, witnessed(Reach::Traffic), Verdict::Open),
@@ -83,6 +83,27 @@ fn verdicts() {
         assert_eq!(detour, is_lost.then_some(WITNESS));
         assert_eq!(paths.detour(server(2).address.ip(), false, now), None);
     }
+}
+
+#[test]
+fn carrier_without_options_needs_a_long_silence_and_a_trial_call() {
+    let now = Instant::now();
+    let peer = address().ip();
+    let traffic = witnessed(Reach::Traffic);
+    let mut paths = checked(suspicion(Symptom::NoResponse), traffic, now);
+    for (seconds, is_lost) in [(7, false), (8, true), (38, true)] {
+        let at = now + seconds * SECOND;
+        paths.suspect(suspicion(Symptom::NoResponse), at);
+        paths.poll_check(at).expect("due");
+        paths.end_check(address(), traffic, at);
+        assert_eq!(paths.verdict(peer, at) == Some(Verdict::Lost), is_lost);
+    }
+    let due = now + 38 * SECOND;
+    assert_eq!(paths.lost_trunks(due), []);
+    assert_eq!(paths.detour(peer, false, due), None);
+    assert_eq!(paths.detour(peer, false, due), Some(WITNESS));
+    paths.handle_response(address(), due);
+    assert_eq!(paths.lost().count(), 0);
 }
 
 #[test]

@@ -101,7 +101,7 @@ impl LiveCall {
             // Outputs come first: the state machine must be drained before it gets the next response of a callee.
             if let Some(mut output) = fence::next_output(self, cx) {
                 if let Side::Outbound(outbound) = &mut self.side {
-                    outbound.blame_silence(&mut output);
+                    outbound.blame_silence(&mut output, cx.services);
                     if outbound.defer_end(&output) {
                         continue;
                     }

@@ -137,7 +137,8 @@ impl Outbound {
         if why.reason == ReasonCode::TrunkFailed && dial.phones.is_some() {
             why.reason = ReasonCode::PhoneFailed;
         }
-        if self.is_merged(refused) {
+        // A 500 may also be what it says.
+        if self.is_merged(refused) && refused.status != 500 {
             why.reason = ReasonCode::TrunkSilent;
         }
         self.with_forwarding(why)

@@ -3,6 +3,7 @@
 //! Another gateway then repeats the INVITE with the same `Call-ID`, From tag and `CSeq`. If only the responses were lost, the
 //! carrier sees a merged request (RFC 3261 §8.2.2.2), and does not ring the callee again.
 
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -15,6 +16,7 @@ use super::{Outbound, Stage};
 use crate::call::node::LocalNode;
 use crate::command::CallCommand;
 use crate::outbound::silent_invite::SilentInvite;
+use crate::services::Services;
 use crate::slot::Slot;
 use crate::trunks::path_probes::{is_silence, unanswered};
 
@@ -124,18 +126,24 @@ impl Outbound {
         self.is_repeated && matches!(refused.status, 482 | 491 | 500)
     }
 
-    /// Blames the peer for a timeout before any response, because no callee is known to have rung.
-    pub(in crate::call) fn blame_silence(&self, output: &mut Output) {
+    /// Blames the peer for a timeout before any response, because no callee is known to have rung. Over a lost path, an answer
+    /// could not have arrived either.
+    pub(in crate::call) fn blame_silence(&self, output: &mut Output, services: &Services) {
         if let Output::Cancel(reason) | Output::Release(reason) = output {
-            *reason = self.reason_of_timeout(*reason);
+            *reason = self.reason_of_timeout(*reason, services);
         }
     }
 
-    fn reason_of_timeout(&self, reason: ReasonCode) -> ReasonCode {
+    fn reason_of_timeout(&self, reason: ReasonCode, services: &Services) -> ReasonCode {
         let is_timeout = matches!(reason, ReasonCode::NoAnswer | ReasonCode::MaxDuration);
         // The call may be between two trunks.
         let failure = self.failure.as_ref().map(|why| why.reason);
-        let is_silent = self.silent.is_some() || failure == Some(ReasonCode::TrunkSilent);
+        let is_lost = |peer: &IpAddr| services.outbound.carriers().is_lost(*peer);
+        let is_silent = self.silent.is_some()
+            || failure == Some(ReasonCode::TrunkSilent)
+            || (reason == ReasonCode::NoAnswer
+                && failure.is_none()
+                && self.addresses.iter().any(is_lost));
         match &self.request.dial.phones {
             _ if !is_timeout || !is_silent => reason,
             Some(_) => ReasonCode::PhoneSilent,
