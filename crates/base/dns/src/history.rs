@@ -1,4 +1,4 @@
-//! What the name servers have answered lately, and what they have not. It takes over while they fail (RFC 8767).
+//! The latest answers and failures of DNS questions. Stale answers are served while the name servers fail (RFC 8767).
 
 use std::time::{Duration, Instant};
 

@@ -20,7 +20,7 @@ const MAX_CACHED: u64 = 4096;
 /// How often a query is tried.
 const ATTEMPTS: usize = 2;
 
-/// What the name servers have said.
+/// The response of the name servers to one question.
 pub(crate) enum Response {
     Records(Lookup),
     /// The name does not exist, or has no record of this type.

@@ -11,7 +11,7 @@ use tokio::time::sleep;
 /// as soon as one fails. Each attempt needs a time limit of its own.
 ///
 /// # Errors
-/// Those of all attempts, in the order of the attempts.
+/// The errors of all attempts, in the order of the attempts.
 pub async fn first_success<T, E>(
     attempts: Vec<impl Future<Output = Result<T, E>>>,
     delay: Duration,

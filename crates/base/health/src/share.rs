@@ -12,7 +12,7 @@ const OF_ALL_BAD_CALLS: Threshold = Threshold {
     max_percent: 20,
 };
 
-/// What one call says about its trunk or application.
+/// The outcome of one call, as it counts for its trunk or application.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Outcome {
     Good,

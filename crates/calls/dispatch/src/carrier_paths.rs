@@ -51,7 +51,7 @@ pub struct CarrierServer {
 pub struct Suspicion {
     /// The server that has fallen silent.
     pub server: CarrierServer,
-    /// What has stopped.
+    /// Whether responses or audio have stopped.
     pub symptom: Symptom,
     /// The project whose share has the entry. The verdict applies to the calls of all projects.
     pub project: ProjectId,
@@ -138,7 +138,7 @@ pub enum Verdict {
 pub struct LostPath {
     /// The carrier's address.
     pub peer: IpAddr,
-    /// What does not get through.
+    /// Whether responses or only audio are lost.
     pub symptom: Symptom,
     /// A gateway that reaches the carrier.
     pub witness: u64,

@@ -1,4 +1,4 @@
-//! What the transaction layer and the I/O layer tell each other about a request on a connection.
+//! The messages between the transaction layer and the I/O layer about a request on a connection.
 
 use std::time::{Duration, Instant};
 

@@ -1,4 +1,4 @@
-//! What the requests of the trunk monitor and the probes of paths have in common.
+//! The comparison of flows and the new `Call-ID` that the trunk monitor and the probes of paths both use.
 
 use tandem_sip_proto::Flow;
 

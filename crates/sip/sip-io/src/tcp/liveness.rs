@@ -63,7 +63,7 @@ enum Standing {
     Ended,
 }
 
-/// What is known about whether a connection works.
+/// The evidence that a connection works, or has fallen silent.
 pub(super) struct Liveness {
     standing: Standing,
     opened_at: Instant,

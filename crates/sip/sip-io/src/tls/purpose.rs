@@ -1,4 +1,4 @@
-//! What a certificate may be used for.
+//! Reads the extended key usage of a certificate.
 
 use rustls::pki_types::CertificateDer;
 
