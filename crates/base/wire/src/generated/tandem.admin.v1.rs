@@ -611,6 +611,35 @@ pub struct Webhook {
     #[prost(string, repeated, tag = "3")]
     pub events: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResolveNameRequest {
+    /// An id or a name. The name of an account is its user, that of a webhook its URL, and that of an API key its description.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// The kinds to search, of "inbound_trunk", "outbound_trunk", "route_set", "dispatch_rule", "account", "webhook" and "api_key".
+    /// Empty for all but "api_key", which needs the rights of ListKeys. Lent carriers are included, and rules for outbound calls are not.
+    #[prost(string, repeated, tag = "2")]
+    pub kinds: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ResolveNameResponse {
+    /// The object with this id, or else those with this name, in the order of `kinds`. At most 8 of each kind.
+    #[prost(message, repeated, tag = "1")]
+    pub matches: ::prost::alloc::vec::Vec<ObjectName>,
+    /// Only without a match: at most 8 names, or ids of objects without a name, the most similar first. In a large catalog, a name
+    /// with more than one typing error may be missing.
+    #[prost(string, repeated, tag = "2")]
+    pub similar: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ObjectName {
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+}
 /// The difference between two states of one object.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ObjectChange {
@@ -4694,6 +4723,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Export"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Finds the objects with an id or name, or else similar ones. It costs the same in a catalog of any size.
+        pub async fn resolve_name(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ResolveNameRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ResolveNameResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ResolveName",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ResolveName"));
             self.inner.unary(req, path, codec).await
         }
         /// Lists a page of phone numbers, each with its inbound trunk, its rules and their destinations.

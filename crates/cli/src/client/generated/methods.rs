@@ -66,6 +66,7 @@ pub(crate) const LIST_STREAMS: Method<wire::admin::ListStreamsRequest, wire::adm
 pub(crate) const REMOVE_STREAM: Method<wire::admin::RemoveStreamRequest, wire::admin::MediaStream> = Method::new("tandem.admin.v1.Admin", "RemoveStream");
 pub(crate) const APPLY: Method<wire::admin::ApplyRequest, wire::admin::ApplyResponse> = Method::new("tandem.admin.v1.Admin", "Apply");
 pub(crate) const EXPORT: Method<wire::admin::ExportRequest, wire::admin::ExportResponse> = Method::new("tandem.admin.v1.Admin", "Export");
+pub(crate) const RESOLVE_NAME: Method<wire::admin::ResolveNameRequest, wire::admin::ResolveNameResponse> = Method::new("tandem.admin.v1.Admin", "ResolveName");
 pub(crate) const LIST_NUMBERS: Method<wire::admin::ListNumbersRequest, wire::admin::ListNumbersResponse> = Method::new("tandem.admin.v1.Admin", "ListNumbers");
 pub(crate) const GET_CARRIER_SETTINGS: Method<wire::admin::GetCarrierSettingsRequest, wire::admin::CarrierSettings> = Method::new("tandem.admin.v1.Admin", "GetCarrierSettings");
 pub(crate) const CREATE_SIP_ACCOUNT: Method<wire::admin::CreateSipAccountRequest, wire::admin::SipAccountInfo> = Method::new("tandem.admin.v1.Admin", "CreateSIPAccount");

@@ -23,6 +23,7 @@ export interface AdminResponses {
   RemoveStream: MediaStream;
   Apply: ApplyResponse;
   Export: ExportResponse;
+  ResolveName: ResolveNameResponse;
   ListNumbers: ListNumbersResponse;
   GetCarrierSettings: CarrierSettings;
   CreateSIPAccount: SIPAccountInfo;
@@ -1153,6 +1154,12 @@ export interface ObjectChange {
   fields: Array<FieldChange>;
 }
 
+export interface ObjectName {
+  kind: string;
+  id: string;
+  name: string;
+}
+
 export interface Output {
   file?: FileOutput | null;
   stream?: StreamOutput | null;
@@ -1383,6 +1390,11 @@ export interface RequireReservationsResponse {
 export interface ResendWebhookEventsResponse {
   queued: number;
   unreachable_nodes: number;
+}
+
+export interface ResolveNameResponse {
+  matches: Array<ObjectName>;
+  similar: Array<string>;
 }
 
 export interface RollbackResponse {
