@@ -35,18 +35,26 @@ def speech():
 
 
 async def speak(source, audio):
-    while True:
-        await source.capture_frame(audio)
+    try:
+        while True:
+            await source.capture_frame(audio)
+    finally:
+        await source.aclose()
+
+
+async def talk(room, audio):
+    """Publishes a microphone, and returns the task that feeds it."""
+    source = rtc.AudioSource(RATE, 1)
+    track = rtc.LocalAudioTrack.create_audio_track("voice", source)
+    await room.local_participant.publish_track(track, rtc.TrackPublishOptions(source=rtc.TrackSource.SOURCE_MICROPHONE))
+    return asyncio.create_task(speak(source, audio))
 
 
 async def join(name, audio):
     token = api.AccessToken().with_identity("agent").with_kind("agent").with_grants(api.VideoGrants(room_join=True, room=name))
     room = rtc.Room()
     await room.connect(os.environ["LIVEKIT_URL"], token.to_jwt())
-    source = rtc.AudioSource(RATE, 1)
-    track = rtc.LocalAudioTrack.create_audio_track("voice", source)
-    await room.local_participant.publish_track(track, rtc.TrackPublishOptions(source=rtc.TrackSource.SOURCE_MICROPHONE))
-    return room, asyncio.create_task(speak(source, audio))
+    return room, await talk(room, audio)
 
 
 async def main():
@@ -58,4 +66,5 @@ async def main():
     os._exit(0)
 
 
-asyncio.run(main())
+if __name__ == "__main__":
+    asyncio.run(main())

@@ -1,4 +1,7 @@
-"""The SIPp kit. `command` reads the options, `load` runs the steps of a scenario, and `report` writes the results."""
+"""The SIPp kit. `command` reads the options, `load` runs the steps of a scenario, and `report` writes the results.
+
+`gate` has the thresholds. `sizing` computes machines from the processor time that `meter` reads at the nodes.
+"""
 
 
 class KitError(Exception):

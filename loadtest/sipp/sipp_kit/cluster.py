@@ -74,13 +74,34 @@ class Api:
         """The node's clock, for the filter `since`."""
         return self.call(ADMIN, "ListCalls", {"which": "live", "limit": 1})["listed_at"]
 
-    def loads(self):
-        """The latest `NodeLoad` of each running node, by its id. Empty if the cluster does not tell, as for the key of a project."""
+    def variables(self):
+        """The environment with which LiveKit's SDKs use this node and key."""
+        return {"LIVEKIT_URL": self._url, "LIVEKIT_API_KEY": self._key, "LIVEKIT_API_SECRET": self._secret}
+
+    def members(self):
+        """The running nodes. Empty if the cluster does not tell, as for the key of a project."""
         try:
             members = self.call(ADMIN, "ClusterStatus", {}).get("members", [])
         except ApiError:
-            return {}
-        return {member["node_id"]: member["load"] for member in members if member.get("load") and member["load"].get("state") != "away"}
+            return []
+        return [member for member in members if member.get("load") and member["load"].get("state") != "away"]
+
+    def loads(self):
+        """The latest `NodeLoad` of each running node, by its id."""
+        return {member["node_id"]: member["load"] for member in self.members()}
+
+    def metrics_urls(self):
+        """The pages at the nodes' HTTP addresses."""
+        members = self.members()
+        if not members:
+            raise KitError("--size-for needs the nodes' metrics, and this key may not list the nodes: name their pages with --metrics")
+        # A single node may not know the address at which it is reached.
+        addresses = [member.get("http", "") for member in members] if len(members) > 1 else [self._url]
+        scheme = self._url.partition("://")[0]
+        return [f"{address.rstrip('/') if '://' in address else f'{scheme}://{address}'}/metrics" for address in addresses]
+
+    def gateway_regions(self):
+        return {member.get("region") for member in self.members() if "gateway" in member.get("roles", [])}
 
     def releases(self):
         """The releases that the nodes run: several during an upgrade."""
@@ -193,6 +214,11 @@ class Objects:
 
     def create_rule(self, trunk_id, pin):
         self._create(RULE, "dispatch_rule", trunk_ids=[trunk_id], rule={"dispatch_rule_direct": {"room_name": ROOM, "pin": pin}})
+
+    def create_agent_rule(self, trunk_id):
+        """Gives each call a room with the agent that has the objects' name."""
+        self._create(RULE, "dispatch_rule", trunk_ids=[trunk_id], rule={"dispatch_rule_individual": {"room_prefix": f"{self.name}-"}},
+                     room_config={"agents": [{"agent_name": self.name}]})
 
     def create_account(self, user):
         self._create(ACCOUNT, "account", user=user, password=self.password, allowed_addresses=[self._source])

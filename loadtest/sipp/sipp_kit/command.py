@@ -1,6 +1,7 @@
 """The command line."""
 import argparse
 import contextlib
+import importlib.util
 import math
 import os
 import resource
@@ -12,7 +13,16 @@ from pathlib import Path
 
 from . import KitError, report
 from .cluster import Api
+from .gate import Gate
 from .load import SCENARIOS, Load
+from .meter import Meter
+from .sizing import Demand, Sizing
+
+DEFAULTS = {"rate": 5, "max_rate": 160, "call_length": 180, "cores": 2}
+SIZING_OPTIONS = ["call_length", "cores", "regions", "metrics"]
+# The modules of the stand-in agent, and the packages that bring them.
+AGENT_MODULES = ["livekit", "livekit.rtc", "livekit.api", "numpy"]
+AGENT_PACKAGES = "livekit livekit-api numpy"
 
 
 def positive(text):
@@ -20,6 +30,29 @@ def positive(text):
     if not 0 < value < math.inf:
         raise argparse.ArgumentTypeError(f"{text} is out of range: use a number above 0")
     return value
+
+
+def count(text):
+    if not text.isdecimal() or not 0 < int(text) <= 10_000_000:
+        raise argparse.ArgumentTypeError(f"'{text}' is no count: use a whole number from 1 to 10000000")
+    return int(text)
+
+
+def counts(text):
+    return sorted({count(part) for part in text.split(",")})
+
+
+def score(text):
+    if not 1 <= float(text) <= 4.5:
+        raise argparse.ArgumentTypeError(f"{text} is out of range: a MOS is between 1 and 4.5")
+    return float(text)
+
+
+def urls(text):
+    for url in text.split(","):
+        if not url.startswith(("http://", "https://")):
+            raise argparse.ArgumentTypeError(f"'{url}' is no URL: write it like http://10.0.0.11:7880/metrics")
+    return list(dict.fromkeys(text.split(",")))
 
 
 def address(text):
@@ -62,7 +95,7 @@ def doubling(first, last):
     return [*rates, last]
 
 
-def read_options():
+def make_parser():
     parser = argparse.ArgumentParser(description="Runs SIPp against a cluster, doubles the rate until calls fail, and writes a report.")
     add = parser.add_argument
     add("scenarios", nargs="*", metavar="SCENARIO", default=["inbound"], help=f"{', '.join(SCENARIOS)} (default: inbound)")
@@ -76,13 +109,50 @@ def read_options():
     add("--tls", type=addresses, action="extend", metavar="HOST:PORT,…", help="the addresses of gateways for the scenario tls")
     add("--tls-ca", type=lambda text: Path(text).resolve(), metavar="FILE", help="the authority of its certificate (default: the system's)")
     add("--local-ip", type=own_ip, metavar="IP", help="this machine's address (default: that of the route to --sip)")
-    add("--rate", type=positive, default=5, help="calls a second in the first step (default: 5)")
-    add("--max-rate", type=positive, default=160, help="calls a second in the last step (default: 160)")
-    add("--step", type=positive, default=10, metavar="SECONDS", help="how long a step starts calls (default: 10)")
+    add("--rate", type=positive, help="calls a second in the first step (default: 5)")
+    add("--max-rate", type=positive, help="calls a second in the last step (default: 160)")
+    add("--concurrent", type=counts, metavar="CALLS,…", help="hold so many calls at one time in each step, in place of the rates")
+    add("--step", type=positive, default=10, metavar="SECONDS", help="how long a step starts or holds calls (default: 10)")
     add("--duration", type=positive, metavar="SECONDS", help="the length of a call (default: 5, and 120 for long)")
+    add("--agent", action="store_true", help=f"put a stand-in agent into each call; needs `pip install {AGENT_PACKAGES}`")
     add("--report", type=Path, default=Path("sipp-report"), metavar="FOLDER", help="default: sipp-report")
-    options = parser.parse_args()
+    add = parser.add_argument_group("thresholds", "With these or --concurrent, the exit status is 1 unless every step passes.").add_argument
+    add("--max-p99", type=positive, metavar="MS", help="the highest p99 of the set-up time")
+    add("--min-mos", type=score, metavar="MOS", help="the lowest first percentile of the calls' MOS")
+    add = parser.add_argument_group("sizing").add_argument
+    add("--size-for", type=count, metavar="CALLS", help="measure the nodes' costs, and report the machines for so many concurrent calls")
+    add("--call-length", type=positive, metavar="SECONDS", help="the average length of those calls (default: 180)")
+    add("--cores", type=count, help="of each machine (default: 2)")
+    add("--regions", type=count, help="that share the calls (default: those with gateways, and at least 2)")
+    add("--metrics", type=urls, metavar="URL,…", help="the metrics of each node (default: at its HTTP address); reads $TANDEM_METRICS_TOKEN")
+    return parser
 
+
+def conflicts(options):
+    """Yields an error for each option of the gate, the agent or the sizing that would have no effect."""
+    if options.concurrent and (options.rate or options.max_rate):
+        yield "--concurrent sets the rate, as the calls divided by --duration: leave out --rate and --max-rate"
+    if "register" in options.scenarios and (options.concurrent or options.min_mos):
+        yield "the scenario register has no calls: run it without --concurrent and --min-mos"
+    if options.agent and options.number:
+        yield "with --number, your own rule chooses the agent: run your agent, and leave out --agent"
+    for option, is_set in ("--agent", options.agent), ("--size-for", options.size_for):
+        if is_set and (others := [name for name in options.scenarios if not SCENARIOS[name].takes_number]):
+            yield f"{option} does not work with the scenario {others[0]}: use {', '.join(name for name in SCENARIOS if SCENARIOS[name].takes_number)}"
+    if options.size_for and "hold" in options.scenarios:
+        yield "--size-for measures calls that talk throughout: run the scenario hold without it"
+    for name in SIZING_OPTIONS:
+        if getattr(options, name) and not options.size_for:
+            yield f"--{name.replace('_', '-')} describes the sizing: add --size-for CALLS"
+    if options.regions == 1:
+        yield "--regions 1 leaves no region after the loss of one: use 2 or more"
+    if options.agent and not all(map(importlib.util.find_spec, AGENT_MODULES)):
+        yield f"--agent needs LiveKit's Python SDK: install it with `{sys.executable} -m pip install {AGENT_PACKAGES}`"
+
+
+def read_options(arguments=None):
+    parser = make_parser()
+    options = parser.parse_args(arguments)
     for name in options.scenarios:
         if name not in SCENARIOS:
             parser.error(f"there is no scenario {name}: use {', '.join(SCENARIOS)}")
@@ -92,6 +162,11 @@ def read_options():
         parser.error("the scenario digest with --number needs your trunk's --auth-username and --auth-password")
     if "tls" in options.scenarios and not options.tls:
         parser.error("the scenario tls needs --tls HOST:PORT, an address in the gateway's sip.tls.listen")
+    for conflict in conflicts(options):
+        parser.error(conflict)
+    for name, default in DEFAULTS.items():
+        setattr(options, name, getattr(options, name) or default)
+    options.gate = Gate(options.max_p99, options.min_mos)
     if options.rate > options.max_rate:
         parser.error(f"--rate {options.rate:g} is above --max-rate {options.max_rate:g}: raise --max-rate")
     options.rates = doubling(options.rate, options.max_rate)
@@ -102,29 +177,40 @@ def read_options():
     return options
 
 
-def run_scenario(name, options, api, stop):
+def run_scenario(name, options, api, stop, meter):
     """Returns its report.Result, also after an error."""
-    result = report.Result(name, options.number, api.releases())
+    result = report.Result(name, options.number, api.releases(), is_gate=bool(options.concurrent) or options.gate != Gate())
     try:
+        load = Load(SCENARIOS[name], options, api, stop, meter)
         # Closing the steps removes the trunk, also if printing fails.
-        with contextlib.closing(Load(SCENARIOS[name], options, api, stop).steps()) as steps:
+        with contextlib.closing(load.steps()) as steps:
             for step in steps:
                 result.steps.append(step)
                 print(f"{name}: {step.calls} calls at {step.rate:g}/s, {step.failed} failed, {step.silent} without audio", flush=True)
                 for line in step.explanation():
                     print(f"  {line}", flush=True)
+        if load.costs:
+            demand = Demand(options.size_for, options.call_length, options.cores, options.regions or max(len(api.gateway_regions()), 2))
+            result.sizing = Sizing.from_costs(load.costs, demand)
     except (KitError, OSError) as error:
         result.error = str(error)
     print(f"{name}: {result.verdict()}", flush=True)
+    for line in result.sizing.lines() if result.sizing else []:
+        print(f"  {line}", flush=True)
     return result
 
 
 def main():
-    """Returns 0 if every scenario has passed at least its first step, and else 1."""
+    """Returns 0 if every scenario has passed, and else 1."""
     options = read_options()
     api = Api(options.url, options.api_key, options.api_secret)
+    meter = None
     try:
         api.now()
+        if options.size_for:
+            meter = Meter(options.metrics or api.metrics_urls(), os.environ.get("TANDEM_METRICS_TOKEN"))
+            # Fails now, and not after the steps.
+            meter.read()
     except KitError as error:
         print(error, file=sys.stderr)
         return 1
@@ -137,6 +223,6 @@ def main():
     most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
 
-    results = [run_scenario(name, options, api, stop) for name in options.scenarios if not stop.is_set()]
+    results = [run_scenario(name, options, api, stop, meter) for name in options.scenarios if not stop.is_set()]
     print(f"The report is {report.write(results, options)}")
     return 0 if not stop.is_set() and all(result.has_passed() for result in results) else 1

@@ -6,11 +6,13 @@ import secrets
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 
 from . import KitError
 from .cluster import ROOM, SIP, ApiError, Objects, ProcessorUse
-from .programs import RESPONSE_SECONDS, Log, Sipp, TlsTunnel, free_port
+from .meter import cores_between
+from .programs import RESPONSE_SECONDS, Log, Sipp, StandInAgent, TlsTunnel, free_port
+from .sizing import Costs, Sample
 
 ACCOUNTS = 10
 MAX_API_REQUESTS = 256
@@ -21,6 +23,15 @@ TRIAL_SECONDS = 0.6
 RECORD_SECONDS = 5
 # The target of a transfer only has to answer.
 TARGET_SECONDS = 0.5
+# A node that answers at once must still have time to bring the agent in.
+AGENT_SECONDS = 3
+# The nodes store a call's record and trace within this time after its end.
+SETTLE_SECONDS = 4
+# The two loads at which costs are measured, as shares of the load that has passed.
+SAMPLE_SHARES = (1 / 3, 1)
+# The share of a sample's concurrent calls that is left for short calls, whose cost is mostly their set-up.
+SHORT_SHARE = 0.25
+SHORT_SECONDS = 1
 
 
 @dataclass(frozen=True)
@@ -31,7 +42,7 @@ class Scenario:
     # The number of `<pause/>` elements, which share the duration of a call.
     pauses: int = 1
     default_seconds: float = 5
-    # Whether it can call the user's own number.
+    # Whether it can call the user's own number, or an agent.
     takes_number: bool = True
 
 
@@ -59,7 +70,7 @@ class Step:
     aborted: int
     # Those, and the calls that the cluster counts as failed. SIPp cannot tell an agent from hold music.
     failed: int
-    # Calls whose record lacks a room, or RTP in one direction.
+    # Calls whose record lacks a room, RTP in one direction, or the first word of the stand-in agent.
     silent: int
     set_up_median_ms: float | None
     set_up_p99_ms: float | None
@@ -83,17 +94,22 @@ class Step:
     rejections: dict
     # The cause and the remedy of each failure in the records, by reason code.
     causes: dict
+    # The thresholds that it has missed.
+    violations: list = field(default_factory=list)
+
+    def has_failed_calls(self):
+        return self.failed > 0 or self.silent > 0
 
     def has_passed(self):
-        return self.failed == 0 and self.silent == 0
+        return not self.has_failed_calls() and not self.violations
 
     def explanation(self):
-        """Lines that say why calls have failed."""
+        """Lines that say why it has failed."""
         lines = [f"{count} rejected: {rejection}" for rejection, count in self.rejections.items()]
         lines += [f"{count} failed: {reason}" for reason, count in self.failures.items()]
         if self.silent or self.aborted > sum(self.rejections.values()):
             lines += [f"{count} ended: {reason}" for reason, count in self.reasons.items()]
-        return lines + [f"{reason}: {cause}" for reason, cause in self.causes.items()]
+        return lines + [f"{reason}: {cause}" for reason, cause in self.causes.items()] + self.violations
 
 
 def percentile(values, share):
@@ -119,9 +135,15 @@ def concurrent_calls(answered):
 
 
 class Load:
-    """Runs the steps of one scenario. `stop` is an event that interrupts it with KitError."""
+    """Runs the steps of one scenario. `stop` is an event that interrupts it with KitError.
 
-    def __init__(self, scenario, options, api, stop):
+    With a `meter`, the steps are followed by a measurement of `costs`.
+    """
+
+    def __init__(self, scenario, options, api, stop, meter=None):
+        self.costs = None
+        self._meter = meter
+        self._agent = None
         self._scenario = scenario
         self._options = options
         self._api = api
@@ -144,13 +166,72 @@ class Load:
                 stack.callback(lambda: self._api.hang_up(self._records("live")))
             else:
                 self._provision()
+            if self._options.agent:
+                self._agent = stack.enter_context(StandInAgent(self._objects.name, self._api.variables(), self._folder("agent")))
+                self._agent.wait_until_ready()
             self._try_each_gateway()
             seconds = self._options.duration or self._scenario.default_seconds
-            for rate in self._options.rates:
-                step = self._run(f"{rate:g}", rate, math.ceil(rate * self._options.step), seconds)
+            passed = None
+            for rate, start_seconds, gate in self._plan(seconds):
+                step = self._run(f"{rate:g}", rate, math.ceil(rate * start_seconds), seconds)
+                step.violations = gate.violations(step.set_up_p99_ms, step.mos_p1, step.concurrent_calls)
                 yield step
                 if not step.has_passed():
-                    return
+                    break
+                passed = step
+            if self._meter and passed:
+                self.costs = self._measure_costs(passed)
+
+    def _plan(self, seconds):
+        """The rate of each step, the time for which it starts calls, and its thresholds."""
+        options = self._options
+        if not options.concurrent:
+            return [(rate, options.step, options.gate) for rate in options.rates]
+        # The calls reach their number when the first one ends. From then on, each new call replaces another.
+        return [(calls / seconds, seconds + options.step, replace(options.gate, concurrent_calls=calls)) for calls in options.concurrent]
+
+    def _measure_costs(self, step):
+        """The steps cannot tell set-up from talk, because both grow with the rate. Stays within the load of this step."""
+        idle_cores, _ = self._cores_after(SETTLE_SECONDS)
+        low, _ = self._sample("cost-low", step, SAMPLE_SHARES[0])
+        high, gateways = self._sample("cost-high", step, SAMPLE_SHARES[1])
+        return Costs.from_samples(len(self._meter.urls), gateways, idle_cores, low, high)
+
+    def _sample(self, label, step, share):
+        """Holds calls, and then adds short ones. Returns the costs, and the number of nodes that had calls."""
+        calls = share * step.concurrent_calls
+        held = math.ceil((1 - SHORT_SHARE) * calls)
+        seconds = AGENT_SECONDS if self._agent else SHORT_SECONDS
+        rate = min(share * step.rate, SHORT_SHARE * calls / seconds)
+        ramp_seconds = held / step.rate
+        # One more second for starting SIPp and reading the metrics.
+        phase_seconds = SETTLE_SECONDS + self._options.step + 1
+        short_calls = math.ceil(rate * phase_seconds)
+        with contextlib.ExitStack() as stack:
+            holders = self._start_callers(stack, self._folder(f"{label}/held"), step.rate, held, ramp_seconds + 2 * phase_seconds)
+            held_cores, gateways = self._cores_after(ramp_seconds + SETTLE_SECONDS)
+            short = self._start_callers(stack, self._folder(f"{label}/short"), rate, short_calls, seconds)
+            busy_cores, _ = self._cores_after(SETTLE_SECONDS)
+            callers = [*holders.values(), *short.values()]
+            self._wait(lambda: all(sipp.has_ended() for sipp in callers), time.monotonic() + ramp_seconds + 2 * RESPONSE_SECONDS)
+        completed = sum(len(sipp.log().completed) for sipp in callers)
+        records = self._new_records(completed)
+        failed = held + short_calls - completed + sum(bool(record.get("failure")) or self._is_silent(record) for record in records)
+        if failed:
+            raise KitError(f"{failed} calls failed while the costs were measured: try a smaller load. SIPp's files are in {self._folder(label)}")
+        if not gateways:
+            raise KitError("none of the nodes whose metrics were read had a call: name the page of each node with --metrics")
+        return Sample(held, held_cores, rate, seconds, busy_cores), gateways
+
+    def _cores_after(self, seconds):
+        """Waits, and then measures all nodes for the length of a step. Also returns how many of them have calls."""
+        self._wait(lambda: False, time.monotonic() + seconds)
+        before = self._meter.read()
+        self._wait(lambda: False, time.monotonic() + self._options.step)
+        return cores_between(before, self._meter.read()), sum(node.calls > 0 for node in before)
+
+    def _is_silent(self, record):
+        return not has_audio(record) or (self._agent is not None and record.get("first_word_seconds") is None)
 
     def _provision(self):
         objects = self._objects
@@ -175,11 +256,14 @@ class Load:
 
     def _admit(self, pin="", **trunk):
         self._trunk_id = self._objects.create_inbound_trunk(**trunk)
-        self._objects.create_rule(self._trunk_id, pin)
+        if self._options.agent:
+            self._objects.create_agent_rule(self._trunk_id)
+        else:
+            self._objects.create_rule(self._trunk_id, pin)
 
     def _try_each_gateway(self):
         for _ in range(TRIAL_CALLS):
-            step = self._run("trial", 10, len(self._gateways), TRIAL_SECONDS)
+            step = self._run("trial", 10, len(self._gateways), AGENT_SECONDS if self._agent else TRIAL_SECONDS)
             # A trial call may end before a healthy agent has come, so only the steps count the failures in the records.
             if step.aborted == step.silent == 0:
                 return
@@ -190,14 +274,17 @@ class Load:
             lines.append(f"The calls come from {self._options.local_ip}. docs/reference/reasons.md explains each reason code.")
         else:
             lines.append(f"Check each SIP address, and that the cluster sees and reaches this machine as {self._options.local_ip}.")
+        if self._agent:
+            lines.append(f"The stand-in agent must reach the nodes' WebRTC port. Its output is in {self._folder('agent')}")
         raise KitError("\n  ".join([*lines, f"SIPp's files are in {self._folder('trial')}"]))
 
     def _folder(self, label):
-        return self._options.report / self._scenario.name / label
+        folder = self._options.report / self._scenario.name / label
+        folder.mkdir(parents=True, exist_ok=True)
+        return folder
 
     def _run(self, label, rate, calls, seconds):
         folder = self._folder(label)
-        folder.mkdir(parents=True, exist_ok=True)
         # A call may wait for its answer, and for the response to its BYE.
         deadline = time.monotonic() + calls / rate + seconds + 2 * RESPONSE_SECONDS
         rejections = Counter()
@@ -217,6 +304,8 @@ class Load:
                     self._wait(lambda: target.has_ended() or len(target.log().completed) >= len(log.completed), deadline)
                 set_up_ms = log.set_up_ms
                 rejections.update(f"{rejection} at {gateway}" for gateway, sipp in callers.items() for rejection in sipp.rejections())
+        if self._agent:
+            self._agent.wait_until_ready()
         records = self._new_records(len(log.completed))
         answered = [record for record in records if record.get("answered_at")]
         failures = {record["sip_call_id"]: record["failure"] for record in answered if record.get("failure")}
@@ -227,7 +316,7 @@ class Load:
             calls=calls,
             aborted=calls - len(log.completed),
             failed=calls - len(log.completed - failures.keys()),
-            silent=sum(not has_audio(record) for record in answered),
+            silent=sum(map(self._is_silent, answered)),
             set_up_median_ms=percentile(set_up_ms, 0.5),
             set_up_p99_ms=percentile(set_up_ms, 0.99),
             concurrent_calls=concurrent_calls(answered),

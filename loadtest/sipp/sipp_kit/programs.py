@@ -1,11 +1,13 @@
-"""SIPp, and the tunnel that gives it TLS."""
+"""SIPp, the tunnel that gives it TLS, and the stand-in agent."""
 import errno
+import os
 import random
 import re
 import shlex
 import shutil
 import socket
 import subprocess
+import sys
 import textwrap
 import time
 from collections import Counter
@@ -23,7 +25,7 @@ REASON = re.compile(r'^Reason: *SIP *;.*text="([^"]+)"', re.MULTILINE | re.IGNOR
 TONE = bytes.fromhex("1e0b0b1e9e8b8b9e") * 1000
 # Timer B of RFC 3261.
 RESPONSE_SECONDS = 32
-START_SECONDS = 20
+START_SECONDS = 60
 # Above Tandem's RTP ports, and below those that the kernel gives to any program that asks for port 0 or connects.
 PORTS = range(22002, 32768)
 
@@ -58,7 +60,7 @@ def free_port(ip):
 class Program:
     """A child process whose command line and output are in `folder`. Leaving the `with` ends it."""
 
-    def __init__(self, command, package, folder, name):
+    def __init__(self, command, package, folder, name, variables=None):
         if not shutil.which(command[0]):
             raise KitError(f"{command[0]} is missing: install it, on Debian with `apt install {package}`")
         command = [str(word) for word in command]
@@ -67,7 +69,8 @@ class Program:
         (folder / f"{name}.sh").write_text(" ".join(words) + "\n")
         self._output = folder / f"{name}.out"
         with self._output.open("w") as output:
-            self._process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+            self._process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+                                             env=os.environ | (variables or {}))
 
     def __enter__(self):
         return self
@@ -81,8 +84,11 @@ class Program:
         # Trying to bind the port could take it away from the program.
         table = Path("/proc/net") / kind
         address = f"{socket.inet_aton(ip)[::-1].hex()}:{port:04x}".upper()
+        self._wait_until(lambda: address in table.read_text())
+
+    def _wait_until(self, is_ready):
         deadline = time.monotonic() + START_SECONDS
-        while address not in table.read_text():
+        while not is_ready():
             if self._process.poll() is not None or time.monotonic() > deadline:
                 raise self._failure()
             time.sleep(0.01)
@@ -105,6 +111,17 @@ class TlsTunnel(Program):
 
     def wait_until_ready(self):
         self.wait_until_bound(self._ip, self._port, "tcp")
+
+
+class StandInAgent(Program):
+    """The worker in agent.py. `variables` name the cluster and its key."""
+
+    def __init__(self, name, variables, folder):
+        super().__init__([sys.executable, SCENARIOS.parent / "agent.py", name], "python3", folder, "agent", variables)
+
+    def wait_until_ready(self):
+        """Also raises KitError if the worker has ended since then."""
+        self._wait_until(lambda: self._process.poll() is None and "registered" in self._output.read_text(errors="replace").splitlines())
 
 
 @dataclass

@@ -5,6 +5,8 @@ import math
 from dataclasses import dataclass, field
 from html import escape
 
+from .sizing import Sizing
+
 BLUE = "#2a6f97"
 RED = "#c1440e"
 AMBER = "#e0a030"
@@ -29,11 +31,14 @@ class Result:
     number: str | None
     # Empty if the cluster does not tell.
     releases: list
+    # Whether every step must pass. Otherwise a failure above the first step is the limit that the test looks for.
+    is_gate: bool = False
     steps: list = field(default_factory=list)
     error: str | None = None
+    sizing: Sizing | None = None
 
     def has_passed(self):
-        return self.error is None and self.steps[0].has_passed()
+        return self.error is None and self.steps[-1 if self.is_gate else 0].has_passed()
 
     def subject(self):
         """Says what was tested."""
@@ -44,6 +49,11 @@ class Result:
         if self.error:
             return self.error
         last = self.steps[-1]
+        if self.is_gate:
+            load = f"{round(last.rate, 2):g} calls/s and {last.concurrent_calls} concurrent calls"
+            if last.has_passed():
+                return f"passed up to {load}"
+            return f"FAILED at {load}: {'; '.join(['calls fail'] * last.has_failed_calls() + last.violations)}"
         if last.has_passed():
             return f"no call failed up to {last.rate:g} calls/s, the highest rate that was tried"
         if len(self.steps) == 1:
@@ -138,14 +148,17 @@ def table(columns, steps):
 
 def write(results, options):
     """Writes index.html and results.json. Returns the path of the page."""
+    action = "holds its concurrent calls" if options.concurrent else "starts calls"
     lines = [f'<!doctype html><html lang="en"><meta charset="utf-8"><title>SIPp load test</title><style>{STYLE}</style>',
              f"<h1>SIPp load test of {escape(', '.join(options.sip))}</h1>",
-             f"<p>From {escape(options.local_ip)}. Each step starts calls for {options.step:g} s, and waits for their ends.</p>"]
+             f"<p>From {escape(options.local_ip)}. Each step {action} for {options.step:g} s, and waits for their ends.</p>"]
     for result in results:
         lines.append(f"<h2>{result.scenario}</h2><p>{escape(result.subject())} Result: {escape(result.verdict())}.</p>")
         if result.steps:
             lines += [plots(result.steps), table(OUTCOMES, result.steps), table(SIZING, result.steps)]
             lines += [f"<p>{escape(line)}</p>" for line in result.steps[-1].explanation()]
+        if result.sizing:
+            lines += ["<h3>Machines</h3>", *(f"<p>{escape(line[0].upper() + line[1:])}.</p>" for line in result.sizing.lines())]
     options.report.mkdir(parents=True, exist_ok=True)
     (options.report / "results.json").write_text(json.dumps([dataclasses.asdict(result) for result in results], indent=2))
     page = options.report / "index.html"
