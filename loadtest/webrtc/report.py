@@ -13,7 +13,7 @@ FORWARD = [
     ("join_p50_ms", "Join p50, ms", ""),
 ]
 AUDIO = [
-    ("cpu_percent_per_room", "CPU per call, % of a core", "ratio ≤ 0.4"),
+    ("cpu_percent_per_room", "CPU per call, % of a core", "ratio ≤ 0.15"),
     ("mb_per_room", "Memory per call, MB", "≤ 1 MB"),
     ("loss_percent", "Loss, %", ""),
 ]
