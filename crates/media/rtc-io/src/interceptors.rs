@@ -1,7 +1,7 @@
 //! An *interceptor* of the `rtc` library watches the RTP and RTCP packets of a connection, and produces RTCP of its
 //! own. A *local* stream goes to the client, and a *remote* stream comes from it.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use rtc::interceptor::{
     AttributedPacket, Interceptor, NackGeneratorBuilder, NackGeneratorInterceptor, Packet,
@@ -14,6 +14,8 @@ use rtc::shared::TransportContext;
 
 /// How often a lost packet is requested. Later it would be too late to play.
 const MAX_NACKS: u16 = 3;
+/// The time between two requests.
+const NACK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The library's interceptors for reports (RFC 3550), requests for retransmission (RFC 4585 §6.2.1) and transport-cc.
 ///
@@ -26,6 +28,8 @@ pub(crate) struct Interceptors {
     /// `None` until a stream of the client needs it, as is `transport_cc`.
     nacks: Option<Box<dyn Interceptor>>,
     transport_cc: Option<Box<dyn Interceptor>>,
+    /// The timer of `nacks` counts only until then. It would otherwise run ten times a second, without any loss.
+    nacks_until: Option<Instant>,
 }
 
 /// The same interceptors for a connection of the library.
@@ -44,6 +48,7 @@ impl Interceptors {
             receiver_reports: ReceiverReportBuilder::new().build(),
             nacks: None,
             transport_cc: None,
+            nacks_until: None,
         }
     }
 
@@ -99,8 +104,23 @@ impl Interceptors {
         Some(written.message.packet)
     }
 
+    /// Notes that packets of the client are missing. [`Self::poll_timeout`] may be earlier afterwards.
+    pub(crate) fn note_gap(&mut self, now: Instant) {
+        // The additional interval allows for late timers.
+        self.nacks_until = Some(now + NACK_INTERVAL * (u32::from(MAX_NACKS) + 1));
+    }
+
     pub(crate) fn poll_timeout(&mut self) -> Option<Instant> {
-        self.all().filter_map(Protocol::poll_timeout).min()
+        let nacks = self.nacks.as_deref_mut().and_then(Protocol::poll_timeout);
+        let timeouts = [
+            self.sender_reports.poll_timeout(),
+            self.receiver_reports.poll_timeout(),
+            nacks.filter(|at| self.nacks_until.is_some_and(|until| *at <= until)),
+            self.transport_cc
+                .as_deref_mut()
+                .and_then(Protocol::poll_timeout),
+        ];
+        timeouts.into_iter().flatten().min()
     }
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
@@ -119,6 +139,7 @@ impl Interceptors {
 
 fn nack_generator() -> NackGeneratorInterceptor {
     NackGeneratorBuilder::new()
+        .with_interval(NACK_INTERVAL)
         .with_max_nacks_per_packet(MAX_NACKS)
         .build()
 }
@@ -138,8 +159,6 @@ fn tagged(packet: Packet, now: Instant) -> TaggedPacket {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use rtc::interceptor::{RTCPFeedback, RTPHeaderExtension};
 
     use super::*;
@@ -166,6 +185,40 @@ mod tests {
             kinds.push((octets[1], octets[0] & 0x1f));
         }
         kinds
+    }
+
+    #[test]
+    fn requests_have_a_timer_only_after_a_gap() {
+        let start = Instant::now();
+        let mut interceptors = Interceptors::new();
+        interceptors.bind_remote_stream(&StreamInfo {
+            clock_rate: 48_000,
+            rtcp_feedback: vec![RTCPFeedback {
+                typ: "nack".to_owned(),
+                parameter: String::new(),
+            }],
+            ..StreamInfo::default()
+        });
+        let (mut timeouts, mut requests) = (0, 0);
+        for sequence in (0..500).filter(|sequence| *sequence != 260) {
+            let now = start + Duration::from_millis(20) * u32::from(sequence);
+            let mut packet = rtc::rtp::Packet::default();
+            packet.header.sequence_number = sequence;
+            interceptors.receive(Packet::Rtp(packet), now);
+            if sequence == 261 {
+                interceptors.note_gap(now);
+            }
+            if interceptors.poll_timeout().is_some_and(|at| at <= now) {
+                interceptors.handle_timeout(now);
+                timeouts += 1;
+            }
+            while let Some(Packet::Rtcp(packets)) = interceptors.poll_packet() {
+                let octets = rtc::rtcp::packet::marshal(&packets).expect("valid");
+                requests += u16::from(octets[1] == 205 && sequence < 280);
+            }
+        }
+        assert_eq!(requests, MAX_NACKS);
+        assert!(timeouts < 20, "{timeouts} in 10 s");
     }
 
     #[test]

@@ -397,6 +397,11 @@ impl Peer {
         timeouts.into_iter().chain(fillers).flatten().min()
     }
 
+    /// Whether RTP of the client has caused a check of a new route, or a timer to request missing packets.
+    pub(crate) fn needs_flush(&self) -> bool {
+        self.transport.has_output() || self.rtp.has_new_timer()
+    }
+
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
         self.transport.handle_timeout(now);
         self.rtp.handle_timeout(now);

@@ -121,9 +121,8 @@ impl Peers {
         entry.guarded(|peer, _| {
             peer.receive(datagram, route, |one| self.received.push((id, one)), now)
         });
-        // The empty change marks the connection for the next flush. RTP needs none, unless it has caused a check of a
-        // new route.
-        if !is_media(datagram) || is_rtcp(datagram) || entry.peer.transport.has_output() {
+        // The empty change marks the connection for the next flush. Most RTP needs none.
+        if !is_media(datagram) || is_rtcp(datagram) || entry.peer.needs_flush() {
             self.with(id, |_| ());
         }
         true

@@ -38,6 +38,8 @@ pub(crate) struct RtpSession {
     history: History,
     /// Requested packets that wait for [`Self::transmit`].
     repeats: Vec<rtc::rtp::Packet>,
+    /// A gap has started a timer since the last [`Self::poll_timeout`].
+    has_new_timer: bool,
 }
 
 /// A media section of the SDP in which the client sends.
@@ -58,6 +60,7 @@ impl RtpSession {
             repairable: HashSet::default(),
             history: History::default(),
             repeats: Vec::new(),
+            has_new_timer: false,
             highest: None,
             skipped: Budget::new(SKIPPED_PER_SECOND, Duration::from_secs(1), now),
             retransmissions: Budget::new(
@@ -177,6 +180,10 @@ impl RtpSession {
             return false;
         }
         self.skipped.spend(skipped, now);
+        if skipped > 0 {
+            self.interceptors.note_gap(now);
+            self.has_new_timer = true;
+        }
         for (highest, new) in counters.iter_mut().flatten() {
             if ahead(**highest, *new) > 0 {
                 **highest = Some(*new);
@@ -261,7 +268,13 @@ impl RtpSession {
     }
 
     pub(crate) fn poll_timeout(&mut self) -> Option<Instant> {
+        self.has_new_timer = false;
         self.interceptors.poll_timeout()
+    }
+
+    /// Whether a packet has made [`Self::poll_timeout`] earlier.
+    pub(crate) fn has_new_timer(&self) -> bool {
+        self.has_new_timer
     }
 
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
