@@ -112,6 +112,13 @@ impl Detectors {
         }
     }
 
+    /// Whether a detector counts time in frames, and so needs them even while the peer sends nothing.
+    pub(crate) fn needs_frames(&self) -> bool {
+        self.0.as_ref().is_some_and(|active| {
+            active.greeting.is_some() || active.listener.is_some() || active.speech.is_followed()
+        })
+    }
+
     pub(crate) fn set_role(&mut self, role: VoiceRole) {
         self.0.get_or_insert_default().speech.set_role(role);
     }

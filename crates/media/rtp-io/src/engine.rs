@@ -6,6 +6,7 @@
 //! on the audio that does not wait for its slot.
 
 mod arrival;
+mod dormant;
 mod idle;
 mod panics;
 mod pause;
@@ -22,8 +23,10 @@ use std::time::{Duration, Instant};
 
 use ahash::RandomState;
 use nix::sys::epoll::EpollEvent;
+use tandem_rtp_proto::prefetch;
 use tandem_tasks::contain_panic;
 
+use self::dormant::DormantMixes;
 use crate::activity::Activity;
 use crate::audience::MIN_PHONES;
 use crate::batch::{ReceiveBatch, SendBatch};
@@ -87,6 +90,7 @@ pub(crate) struct Engine {
     free: Vec<usize>,
     index_by_leg: HashMap<LegId, usize, RandomState>,
     slots: [Slot; SLOTS],
+    dormant: DormantMixes,
     mixer: Mixer,
     handover: Handover,
     activity: Activity,
@@ -147,6 +151,7 @@ impl Engine {
             free: Vec::new(),
             index_by_leg: HashMap::default(),
             slots: Default::default(),
+            dormant: DormantMixes::default(),
             mixer: Mixer::default(),
             handover: Handover::new(shards),
             unreported: StatsDelta::default(),
@@ -251,7 +256,7 @@ impl Engine {
             let Some(command) = self.commands.try_recv() else {
                 return;
             };
-            self.activity.note_command(self.index_by_leg.len(), now);
+            self.activity.note_command(self.awake_legs(), now);
             self.handle(command, now);
         }
     }
@@ -261,6 +266,11 @@ impl Engine {
         let Some(command) = self.handover.pass_or_keep(command) else {
             return;
         };
+        if !self.dormant.is_empty()
+            && let Some(&index) = command.leg().and_then(|leg| self.index_by_leg.get(&leg))
+        {
+            self.wake_leg(index);
+        }
         match command {
             Command::Open(leg, open) => {
                 let (reservation, config) = *open;
@@ -471,10 +481,15 @@ impl Engine {
         let Some(index) = self.index_by_leg.get(&id).copied() else {
             return;
         };
+        let mix = route.mix();
+        // Only mixes in their slots gain or lose members.
+        self.wake_leg(index);
+        if let Some(mix) = mix {
+            self.wake_mix(mix, self.slot_due);
+        }
         let Some(leg) = self.legs[index].as_mut() else {
             return;
         };
-        let mix = route.mix();
         let Some(old) = leg.replace_route(route) else {
             return;
         };
@@ -519,6 +534,7 @@ impl Engine {
     /// Processes 20 ms of every leg in a slot.
     fn run_slot(&mut self, slot: usize, now: Instant) {
         let ntp = ntp_now();
+        self.wake_due_mixes(now);
         // Taken out for the duration, because the methods below borrow the whole engine.
         let Slot { solos, mixes } = std::mem::take(&mut self.slots[slot]);
         for index in &solos {
@@ -531,13 +547,16 @@ impl Engine {
         }
         // The state of a leg leaves the cache between two frames. It is requested for several mixes at once, so that
         // the waits overlap.
-        let mut waiting = mixes.values();
+        let mut waiting = mixes.iter();
+        let mut idle = Vec::new();
         while waiting.len() > 0 {
-            self.prefetch(
-                waiting.clone().take(PREFETCHED_MIXES).flatten().copied(),
-                Work::Send,
-            );
-            for members in waiting.by_ref().take(PREFETCHED_MIXES) {
+            let next = waiting
+                .clone()
+                .take(PREFETCHED_MIXES)
+                .map(|(_, members)| members.as_slice());
+            next.clone().for_each(prefetch);
+            self.prefetch(next.flatten().copied(), Work::Send);
+            for (mix, members) in waiting.by_ref().take(PREFETCHED_MIXES) {
                 for index in members {
                     self.for_leg(*index, |engine| engine.tick(*index, ntp, now));
                 }
@@ -545,17 +564,21 @@ impl Engine {
                     engine.run_mix(members, now);
                     engine.follow_speech(members);
                 });
+                idle.extend(self.idle_frames(members).map(|frames| (*mix, frames)));
             }
         }
         self.slots[slot] = Slot { solos, mixes };
+        for (mix, frames) in idle {
+            self.suspend_mix(mix, frames, now);
+        }
         self.counters.add(std::mem::take(&mut self.unreported));
     }
 
-    fn prefetch(&self, indexes: impl Iterator<Item = usize> + Clone, work: Work) {
-        Leg::prefetch(
-            indexes.filter_map(|index| self.legs[index].as_deref()),
-            work,
-        );
+    fn prefetch(&self, indexes: impl Iterator<Item = usize>, work: Work) {
+        // Collected, because finding the legs costs as much as each of the passes over them.
+        let mut legs = Vec::with_capacity(2 * PREFETCHED_MIXES);
+        legs.extend(indexes.filter_map(|index| self.legs[index].as_deref()));
+        Leg::prefetch(&legs, work);
     }
 
     fn run_mix(&mut self, members: &[usize], now: Instant) {

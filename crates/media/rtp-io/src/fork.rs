@@ -75,6 +75,11 @@ impl Forks {
         Some(&mut self.0.as_mut()?[index_of(side)])
     }
 
+    /// Whether the leg has never had a copy.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_none()
+    }
+
     pub(crate) fn has_taps(&self) -> bool {
         let sides = self.0.as_deref();
         sides.is_some_and(|sides| sides.iter().any(|copies| !copies.taps.is_empty()))

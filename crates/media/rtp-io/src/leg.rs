@@ -7,6 +7,7 @@
 mod clock;
 mod dialling;
 mod direct;
+mod dormancy;
 mod forwarding;
 mod mixing;
 mod peer;

@@ -120,6 +120,11 @@ impl RtpSender {
         self.header.timestamp
     }
 
+    /// Whether audio waits for the rest of its packet.
+    pub(crate) fn has_pending(&self) -> bool {
+        self.pending.ticks() > 0
+    }
+
     pub(crate) fn change(&mut self, stream: &AudioStream) {
         if stream.codec != self.codec {
             self.drop_pending();

@@ -73,6 +73,10 @@ impl LegSpeech {
         self.0 = source.map(Active::new).map(Box::new);
     }
 
+    pub(crate) fn is_followed(&self) -> bool {
+        self.0.is_some()
+    }
+
     /// Takes a received frame with its level, in dB below full scale.
     pub(crate) fn push(&mut self, samples: &[i16], level_below: u8) {
         let Some(active) = &mut self.0 else { return };

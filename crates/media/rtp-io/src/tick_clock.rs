@@ -3,6 +3,8 @@ use std::time::{Duration, Instant};
 /// A media thread works in *slots* of this length, a quarter of a frame of 20 ms. Rooms are distributed over four
 /// slots, so that packets do not leave in one burst.
 pub(crate) const SLOT: Duration = Duration::from_millis(5);
+/// The audio that a leg processes in its slot.
+pub(crate) const FRAME: Duration = Duration::from_millis(20);
 /// If the thread is later than this, the arrival time of the packets that it finds is unknown.
 const PUNCTUAL: Duration = Duration::from_millis(3);
 /// A thread that is later than this has stalled.

@@ -30,9 +30,13 @@ impl Engine {
                     Some(0) => return next,
                     Some(empty) => empty,
                     None => {
-                        let timeout = (!self.table.is_empty()).then(|| self.sweep_at - now);
-                        self.commands.wait(sockets, timeout);
-                        clock.restart(Instant::now());
+                        let sweep_at = (!self.table.is_empty()).then_some(self.sweep_at);
+                        let wakes_at = self.dormant.next_timeout();
+                        let due = sweep_at.into_iter().chain(wakes_at).min();
+                        self.commands.wait(sockets, due.map(|due| due - now));
+                        // The slot of an overdue mix is late, which reveals a pause of the process.
+                        let now = Instant::now();
+                        clock.restart(wakes_at.map_or(now, |at| at.min(now)));
                         return next;
                     }
                 };

@@ -26,6 +26,8 @@ impl Engine {
         now: Instant,
     ) {
         if behind >= PAUSE {
+            // The time of the pause is skipped below, for dormant legs as for all others.
+            self.wake_all_mixes(now - behind);
             for leg in self.legs.iter_mut().flatten() {
                 leg.skip_pause(behind, now);
             }

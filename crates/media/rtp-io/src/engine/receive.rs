@@ -11,7 +11,6 @@ use tandem_rtp_proto::RtpPacket;
 use tandem_tasks::fail_point;
 
 use super::Engine;
-use crate::batch::BATCH;
 use crate::dropped::DropReason;
 use crate::event::MediaEvent;
 use crate::leg::{Received, Work};
@@ -20,6 +19,8 @@ use crate::rtp_socket::MAX_PACKET_LEN;
 
 /// Calls of `epoll_wait` in one slot at most.
 const MAX_POLLS: usize = 4;
+/// Sockets whose legs are prefetched together. The system calls for more would push the first out of the cache again.
+const PREFETCHED_SOCKETS: usize = 32;
 /// Packets discarded from an unused port at once: about as many as the kernel buffers.
 const MAX_DISCARDED: usize = 512;
 
@@ -27,44 +28,54 @@ const MAX_DISCARDED: usize = 512;
 impl Engine {
     /// Reads one packet from each ready socket, and repeats that up to [`MAX_POLLS`] times.
     pub(super) fn read(&mut self, ready: &mut [EpollEvent], is_punctual: bool) {
-        let mut buffer = [0; MAX_PACKET_LEN];
         let now = Instant::now();
         for _ in 0..MAX_POLLS {
             let Ok(count @ 1..) = self.table.epoll.wait(ready, EpollTimeout::ZERO) else {
                 return;
             };
-            self.activity.note_packets(self.index_by_leg.len(), now);
+            self.activity.note_packets(self.awake_legs(), now);
             // A packet must not overtake the command that opens its leg.
             self.take_commands(now);
-            let legs = ready[..count]
-                .iter()
-                .filter_map(|event| self.table.leg(Token::of(event).socket));
-            self.prefetch(legs.take(BATCH), Work::Receive);
             let mut has_more = false;
-            for token in ready[..count].iter().map(Token::of) {
-                if token.socket == Token::SHARED {
-                    has_more |= self.read_shared(token.is_rtcp, now, is_punctual);
-                    continue;
-                }
-                // Only one packet is read from this socket, so it may have another.
-                has_more = true;
-                let Some(index) = self.table.leg(token.socket) else {
-                    self.discard(token.socket, &mut buffer, now);
-                    continue;
-                };
-                let sockets = self.legs[index].as_ref().and_then(|leg| leg.sockets());
-                let Some((count, source)) =
-                    sockets.and_then(|sockets| sockets.receive(token.is_rtcp, &mut buffer))
-                else {
-                    continue;
-                };
-                let octets = &mut buffer[..count];
-                self.receive(index, octets, source, token.is_rtcp, now, is_punctual);
+            for ready in ready[..count].chunks(PREFETCHED_SOCKETS) {
+                has_more |= self.read_sockets(ready, now, is_punctual);
             }
             if !has_more {
                 break;
             }
         }
+    }
+
+    /// Returns whether more packets may be waiting.
+    fn read_sockets(&mut self, ready: &[EpollEvent], now: Instant, is_punctual: bool) -> bool {
+        let mut buffer = [0; MAX_PACKET_LEN];
+        let tokens = ready.iter().map(Token::of);
+        let legs = tokens
+            .clone()
+            .filter_map(|token| self.table.leg(token.socket));
+        self.prefetch(legs, Work::Receive);
+        let mut has_more = false;
+        for token in tokens {
+            if token.socket == Token::SHARED {
+                has_more |= self.read_shared(token.is_rtcp, now, is_punctual);
+                continue;
+            }
+            // Only one packet is read from this socket, so it may have another.
+            has_more = true;
+            let Some(index) = self.table.leg(token.socket) else {
+                self.discard(token.socket, &mut buffer, now);
+                continue;
+            };
+            let sockets = self.legs[index].as_ref().and_then(|leg| leg.sockets());
+            let Some((count, source)) =
+                sockets.and_then(|sockets| sockets.receive(token.is_rtcp, &mut buffer))
+            else {
+                continue;
+            };
+            let octets = &mut buffer[..count];
+            self.receive(index, octets, source, token.is_rtcp, now, is_punctual);
+        }
+        has_more
     }
 
     /// Empties the socket of an ended call, so that the next call finds nothing in it.
@@ -93,6 +104,7 @@ impl Engine {
         now: Instant,
         is_punctual: bool,
     ) {
+        self.wake_leg(index);
         self.for_leg(index, |engine| {
             fail_point("rtp-packet", source.port());
             if is_rtcp {

@@ -1,20 +1,21 @@
 //! Several shards in one thread, so that a test controls the order of their steps.
 
 use std::collections::BTreeMap;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::sync::Mutex;
 
 use rand::rngs::StdRng;
 use rand::{Rng, SeedableRng};
 use tandem_audio::Prompt;
-use tandem_rtp_proto::Codec;
 use tandem_rtp_proto::sdp::AudioStream;
-use tandem_test_kit::media_ports;
+use tandem_rtp_proto::{Codec, RtpPacket};
+use tandem_test_kit::{media_ports, wait_until};
 
 use super::*;
 use crate::player::Clip;
 use crate::queue::bounded;
 use crate::router::Router;
+use crate::tick_clock::{FRAME, SLOT};
 use crate::{LegConfig, PortRange};
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
@@ -83,11 +84,17 @@ impl Shards {
     }
 
     fn open(&self, leg: LegId) {
+        self.open_for(leg, SocketAddr::new(HOST, 9));
+    }
+
+    /// Opens a leg for the phone at `remote`, and returns the leg's own address.
+    fn open_for(&self, leg: LegId, remote: SocketAddr) -> SocketAddr {
         let reservation = self.ports.reserve(HOST, HOST).expect("a port");
+        let address = reservation.address();
         let config = LegConfig {
             stream: Some(AudioStream {
                 remote_rtcp: SocketAddr::new(HOST, 9),
-                ..AudioStream::plain(Codec::Pcmu, SocketAddr::new(HOST, 9))
+                ..AudioStream::plain(Codec::Pcmu, remote)
             }),
             signalling: tandem_rtp_proto::Signalling::admitted([192, 0, 2, 1].into()),
             media_timeout: None,
@@ -97,6 +104,7 @@ impl Shards {
         };
         let command = Command::Open(leg, Box::new((reservation, config)));
         self.router.open(leg, command);
+        address
     }
 
     /// Lets one shard handle one command. Returns whether there was one.
@@ -337,4 +345,126 @@ fn each_shard_uses_all_its_slots() {
         let slots = of_first_shard.map(|mix| slot_of(MixId(mix as u64), shards));
         assert!(slots.eq(0..SLOTS), "{shards} shards");
     }
+}
+
+/// A forwarded pair on the first shard, with simulated time.
+struct Pair {
+    world: Shards,
+    phones: [UdpSocket; 2],
+    ports: [SocketAddr; 2],
+    start: Instant,
+    frame: u32,
+}
+
+impl Pair {
+    const LEGS: [LegId; 2] = [LegId(0), LegId(1)];
+
+    fn new() -> Self {
+        let mut world = Shards::new();
+        let phones = [(); 2].map(|()| UdpSocket::bind((HOST, 0)).expect("a port"));
+        let ports = [0, 1].map(|index| {
+            let (leg, phone) = (Self::LEGS[index], &phones[index]);
+            phone.set_nonblocking(true).expect("a socket");
+            let port = world.open_for(leg, phone.local_addr().expect("bound"));
+            world.router.send_to_leg(leg, Command::Start(leg));
+            world.router.join(leg, MixId(0));
+            world.settle();
+            port
+        });
+        Self {
+            world,
+            phones,
+            ports,
+            start: Instant::now(),
+            frame: 0,
+        }
+    }
+
+    /// Runs these frames. Returns the frame and the timestamp of each packet that the second phone gets.
+    fn run(&mut self, frames: u32) -> Vec<(u32, u32)> {
+        self.world.settle();
+        let engine = &mut self.world.engines[0];
+        let mut heard = Vec::new();
+        for frame in self.frame..self.frame + frames {
+            for (slot, number) in (0..SLOTS).zip(0..) {
+                engine.slot_due = self.start + FRAME * frame + SLOT * number;
+                engine.read(&mut [EpollEvent::empty(); 4], true);
+                engine.run_slot(slot, engine.slot_due);
+                engine.flush();
+            }
+            let mut octets = [0; MAX_PACKET_LEN];
+            while let Ok(length) = self.phones[1].recv(&mut octets) {
+                let packet = RtpPacket::parse(&octets[..length]).expect("RTP");
+                heard.push((frame, packet.header.timestamp));
+            }
+        }
+        self.frame += frames;
+        heard
+    }
+
+    fn has_timer(&self) -> bool {
+        !self.world.engines[0].slots.iter().all(Slot::is_empty)
+    }
+}
+
+/// The frames of the packets, whose timestamps must have kept pace with them.
+fn frames_of(heard: &[(u32, u32)]) -> Vec<u32> {
+    let offset = |(frame, timestamp): &(u32, u32)| timestamp.wrapping_sub(frame * 160);
+    assert!(
+        heard.iter().all(|one| offset(one) == offset(&heard[0])),
+        "{heard:?}"
+    );
+    heard.iter().map(|(frame, _)| *frame).collect()
+}
+
+#[test]
+fn pair_without_audio_gets_one_packet_and_silence_after_half_a_second() {
+    let mut pair = Pair::new();
+    let mut heard = pair.run(10);
+    assert!(!pair.has_timer());
+    heard.extend(pair.run(19));
+    assert_eq!(frames_of(&heard), [0, 25, 26, 27, 28]);
+}
+
+#[test]
+fn packet_wakes_a_dormant_pair() {
+    let mut pair = Pair::new();
+    let mut heard = pair.run(5);
+    let mut packet = [0; 172];
+    packet[0] = 0x80;
+    pair.phones[0]
+        .send_to(&packet, pair.ports[0])
+        .expect("sent");
+    wait_until("the packet has arrived", || {
+        pair.world.engines[0].read(&mut [EpollEvent::empty(); 4], true);
+        pair.has_timer()
+    });
+    heard.extend(pair.run(1));
+    assert_eq!(frames_of(&heard), [0, 5]);
+    assert!(pair.has_timer());
+}
+
+#[test]
+fn prompt_wakes_a_dormant_pair() {
+    let mut pair = Pair::new();
+    let mut heard = pair.run(5);
+    let leg = Pair::LEGS[1];
+    let prompt = Command::Play(leg, Clip::Prompt(Prompt::Joining));
+    pair.world.router.send_to_leg(leg, prompt);
+    heard.extend(pair.run(3));
+    assert_eq!(frames_of(&heard), [0, 5, 6, 7]);
+}
+
+#[test]
+fn third_leg_and_hang_up_wake_a_dormant_pair() {
+    let mut pair = Pair::new();
+    pair.run(5);
+    pair.world.open(LegId(2));
+    pair.world.router.join(LegId(2), MixId(0));
+    assert_eq!(frames_of(&pair.run(2)), [5, 6]);
+    pair.world.router.close(LegId(2));
+    assert_eq!(frames_of(&pair.run(3)), [7]);
+    pair.world.router.close(Pair::LEGS[0]);
+    assert_eq!(frames_of(&pair.run(2)), [10, 11]);
+    assert_eq!(pair.world.engines[0].dormant.next_timeout(), None);
 }

@@ -6,6 +6,8 @@ use crate::config::MediaConfig;
 
 /// After this many frames of 20 ms without RTP, the peer's audio counts as stalled.
 const STALL_FRAMES: u8 = 25;
+/// A forwarded pair without audio is sent continuous silence from this many frames after the answer on.
+const FRAMES_BEFORE_SILENCE: u8 = 25;
 
 /// Measures the peer's silence and schedules RTCP reports.
 pub(super) struct Clock {
@@ -19,6 +21,8 @@ pub(super) struct Clock {
     is_back: bool,
     /// Counts down from `STALL_FRAMES` after each RTP packet.
     frames_until_stall: u8,
+    /// Counts down from `FRAMES_BEFORE_SILENCE` after the answer.
+    frames_until_silence: u8,
     /// The last result of [`Self::poll_flow`].
     is_flowing: bool,
     media_timeout: Duration,
@@ -39,6 +43,7 @@ impl Clock {
             is_silent: false,
             is_back: false,
             frames_until_stall: 0,
+            frames_until_silence: FRAMES_BEFORE_SILENCE,
             is_flowing: false,
             media_timeout: own.unwrap_or(defaults.media_timeout),
             report_at,
@@ -53,6 +58,7 @@ impl Clock {
             is_silent: false,
             is_back: false,
             frames_until_stall: 0,
+            frames_until_silence: FRAMES_BEFORE_SILENCE,
             is_flowing: false,
             media_timeout: Duration::MAX,
             report_at: now,
@@ -84,9 +90,22 @@ impl Clock {
 
     /// Whether RTP arrives; `None` if that has not changed since the last poll. Poll once for each frame of 20 ms.
     pub(super) fn poll_flow(&mut self) -> Option<bool> {
-        self.frames_until_stall = self.frames_until_stall.saturating_sub(1);
+        self.count_frames(1);
         let is_flowing = self.frames_until_stall > 0;
         (std::mem::replace(&mut self.is_flowing, is_flowing) != is_flowing).then_some(is_flowing)
+    }
+
+    /// Notes that frames of 20 ms have passed.
+    pub(super) fn count_frames(&mut self, frames: u8) {
+        self.frames_until_stall = self.frames_until_stall.saturating_sub(frames);
+        if self.is_started() {
+            self.frames_until_silence = self.frames_until_silence.saturating_sub(frames);
+        }
+    }
+
+    /// The rest of the first half second after the answer, in frames; `None` before and after it.
+    pub(super) fn frames_until_silence(&self) -> Option<u8> {
+        Some(self.frames_until_silence).filter(|frames| *frames > 0 && self.is_started())
     }
 
     /// Restarts the timeout after a new session description.

@@ -14,9 +14,12 @@ pub(crate) enum Work {
 
 impl Leg {
     /// Loads the state of legs into the cache. Each pass follows the pointers that the one before has loaded.
-    pub(crate) fn prefetch<'a>(legs: impl Iterator<Item = &'a Self> + Clone, work: Work) {
-        legs.clone().for_each(prefetch);
-        for leg in legs.clone() {
+    pub(crate) fn prefetch(legs: &[&Self], work: Work) {
+        legs.iter().copied().for_each(prefetch);
+        for leg in legs {
+            if let Some(sockets) = leg.sockets() {
+                prefetch(sockets.rtp().as_ref());
+            }
             leg.reception.as_deref().into_iter().for_each(prefetch);
             if let Work::Send = work {
                 leg.transcoder.prefetch_history();

@@ -24,6 +24,8 @@ pub(super) struct Sending {
     awaited: u8,
     /// The peer is sent neither RTP nor RTCP.
     pub(super) is_paused: bool,
+    /// The leg gets no frames at present; see `dormancy.rs`.
+    pub(super) is_dormant: bool,
     /// The peer hears silence instead of the mix.
     pub(super) is_deaf: bool,
     /// See [`LegConfig::drops_audio_during_dtmf`](crate::LegConfig::drops_audio_during_dtmf).
@@ -38,6 +40,7 @@ impl Sending {
             has_prompted: false,
             awaited: 0,
             is_paused: false,
+            is_dormant: false,
             is_deaf: false,
             drops_audio_during_dtmf: false,
         }
