@@ -348,6 +348,7 @@ impl Node {
         let admission = Admission {
             nodes: Arc::clone(state.nodes()),
             media: media.handle().clone(),
+            rtc: rooms.webrtc().map(WebRtc::rtc).cloned(),
             cores: threads.cores,
             threads: threads.media + rooms.webrtc().map_or(0, WebRtc::threads),
             max_percent: config.limits.thread_load,

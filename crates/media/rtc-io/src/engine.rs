@@ -20,6 +20,7 @@ use crate::backlog::{Backlog, WaitingPacket};
 use crate::command::Command;
 use crate::local_description::Candidates;
 use crate::media::MediaKind;
+use crate::pace::Pace;
 use crate::peer::{Peer, Received};
 use crate::peer_count::PeerCounts;
 use crate::peers::Peers;
@@ -54,6 +55,7 @@ pub(crate) struct Engine {
     tracks: HashMap<TrackId, Track, RandomState>,
     backlog: Backlog,
     ended_inputs: EndedInputs,
+    pace: Pace,
     speakers_due: Instant,
     quality_due: Instant,
     is_stopped: bool,
@@ -76,6 +78,7 @@ impl Engine {
             tracks: HashMap::default(),
             backlog: Backlog::new(),
             ended_inputs: EndedInputs::default(),
+            pace: Pace::new(now),
             speakers_due: now,
             quality_due: now,
             is_stopped: false,
@@ -87,9 +90,10 @@ impl Engine {
         while !self.is_stopped {
             let readable = self.wait();
             let begun = Instant::now();
+            self.pace.begin_round(begun);
             self.take_commands(begun);
             self.tick(readable, Instant::now());
-            self.rest(begun + TICK);
+            self.rest();
         }
         for id in self.peers.ids() {
             self.close(id, Instant::now());
@@ -108,16 +112,21 @@ impl Engine {
     /// Lets datagrams collect in the sockets. Packets that other threads pass to this one have already waited on those
     /// threads, so they are forwarded at once, without the cost of a round: no socket is polled, and no timer is looked
     /// for.
-    fn rest(&mut self, until: Instant) {
+    fn rest(&mut self) {
+        let until = self.pace.rests_until();
         while self.may_rest()
             && let Some(left) = until.checked_duration_since(Instant::now())
             && self.commands.rest(left)
         {
-            self.take_commands(Instant::now());
+            let woken_at = Instant::now();
+            self.take_commands(woken_at);
             let now = Instant::now();
             self.receive(Readable::NONE, now);
             self.forward_backlog(now);
             self.peers.flush(&mut self.port, now);
+            if self.pace.note_wake_up(woken_at) {
+                return;
+            }
         }
     }
 
@@ -126,11 +135,22 @@ impl Engine {
         self.backlog.is_empty() && self.port.may_rest(connections)
     }
 
+    /// Whether the thread has nothing that needs a timer. Its own port would have idle TCP streams to close.
+    fn is_unused(&self) -> bool {
+        matches!(self.port, Port::Shared(_))
+            && self.peers.len() == 0
+            && self.links.by_peer.is_empty()
+            && self.ended_inputs.poll_timeout().is_none()
+    }
+
     /// Returns once there is work.
     fn wait(&self) -> Readable {
         // Copies are waiting, so the sockets are only polled.
         if !self.backlog.is_empty() {
             return self.port.wait(&self.commands, Duration::ZERO);
+        }
+        if self.is_unused() {
+            return self.port.wait(&self.commands, Duration::MAX);
         }
         let due = self
             .peers

@@ -23,6 +23,7 @@ use crate::local_description::Candidates;
 use crate::peer_event::PeerEvents;
 use crate::peer_id::PeerId;
 use crate::relay::{End, Link};
+use crate::room_threads::{RoomKey, RoomThread, RoomThreads};
 use crate::threads::RtcOwner;
 use crate::{MediaKind, PeerCommand, ReceiverReport, RelayedEvent, TrackHeader, Uplink};
 
@@ -44,28 +45,24 @@ pub struct RtcConfig {
 /// A handle to the WebRTC port, for the connections and tracks of one room. A clone is another handle for the same room.
 ///
 /// Each room is on one thread. So a connection or track must always be used with a handle that [`Self::for_room`] has
-/// returned for its room.
+/// returned for its room, and a handle must be kept for as long as the room has either.
 #[derive(Clone)]
 pub struct Rtc {
     node: Arc<Node>,
-    room: RoomKey,
-    /// The thread of `room`.
-    shared: Arc<Shared>,
+    room: Arc<RoomThread>,
 }
 
-/// Chooses the threads of a room. Rooms that are equal modulo the number of threads share one.
-#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub struct RoomKey(pub u64);
-
 struct Node {
-    threads: Vec<Arc<Shared>>,
-    /// Seeded at random, so that nobody can choose names that all meet on one thread.
+    /// The command queue of each thread.
+    threads: Vec<Sender<Command>>,
+    rooms: RoomThreads,
+    addresses: Addresses,
+    /// Seeded at random, so that nobody can choose names that have the same key.
     hasher: RandomState,
     next_peer: AtomicU64,
 }
 
-struct Shared {
-    commands: Sender<Command>,
+struct Addresses {
     address: SocketAddr,
     tcp_port: u16,
     advertised_ip: Option<IpAddr>,
@@ -80,22 +77,21 @@ pub fn start(config: RtcConfig) -> io::Result<(Rtc, RtcOwner)> {
     let address = config.udp.local_addr()?;
     let tcp_port = config.tcp.local_addr()?.port();
     let owner = RtcOwner::start(config.udp, config.tcp, config.threads)?;
-    let threads = owner.senders().map(|commands| Shared {
-        commands,
-        address,
-        tcp_port,
-        advertised_ip: config.advertised_ip,
-        local_networks: config.local_networks.clone(),
-    });
     let node = Node {
-        threads: threads.map(Arc::new).collect(),
+        threads: owner.senders().collect(),
+        rooms: RoomThreads::new(config.threads.get()),
+        addresses: Addresses {
+            address,
+            tcp_port,
+            advertised_ip: config.advertised_ip,
+            local_networks: config.local_networks,
+        },
         hasher: RandomState::new(),
         next_peer: AtomicU64::new(1),
     };
     let rtc = Rtc {
-        shared: Arc::clone(&node.threads[0]),
+        room: node.rooms.get_or_insert(RoomKey::default()),
         node: Arc::new(node),
-        room: RoomKey::default(),
     };
     Ok((rtc, owner))
 }
@@ -110,38 +106,39 @@ impl Rtc {
     /// The handle for a room of another node, whose handle there has this [`Self::room_key`].
     #[must_use]
     pub fn for_key(&self, room: RoomKey) -> Self {
-        let threads = &self.node.threads;
-        let thread = room.0 % threads.len() as u64;
         Self {
             node: Arc::clone(&self.node),
-            room,
-            shared: Arc::clone(&threads[thread as usize]),
+            room: self.node.rooms.get_or_insert(room),
         }
     }
 
-    /// Whether a room with that key would be on the thread of this handle's room.
-    #[must_use]
-    pub fn shares_thread(&self, other: RoomKey) -> bool {
-        let threads = self.node.threads.len() as u64;
-        other.0 % threads == self.room.0 % threads
+    /// Names the media thread of this handle's room. Under load, each media thread then exchanges its batches with few
+    /// WebRTC threads.
+    pub fn prefer_thread_beside(&self, media_thread: usize) {
+        self.room.prefer(media_thread % self.node.threads.len());
+    }
+
+    /// Steers new rooms by the load of the threads; see [`tandem_rtp_io::Placement::record_loads`].
+    pub fn record_loads(&self, loads: &[f64], max_load: f64) {
+        self.node.rooms.record_loads(loads, max_load);
     }
 
     /// The key of this handle's room.
     #[must_use]
     pub fn room_key(&self) -> RoomKey {
-        self.room
+        self.room.key
     }
 
     /// The address at which a client reaches this node.
     #[must_use]
     pub fn ip_for(&self, client: IpAddr) -> IpAddr {
-        self.shared.ip_for(client).to_canonical()
+        self.node.addresses.ip_for(client).to_canonical()
     }
 
     /// The bound UDP address.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
-        self.shared.address
+        self.node.addresses.address
     }
 
     /// Opens a connection for a client, whose signalling comes from the address `client`.
@@ -188,6 +185,10 @@ impl Rtc {
         Ok(peer)
     }
 
+    fn commands(&self) -> &Sender<Command> {
+        &self.node.threads[self.room.index()]
+    }
+
     fn next_peer(&self) -> PeerId {
         PeerId(self.node.next_peer.fetch_add(1, Ordering::Relaxed))
     }
@@ -195,9 +196,9 @@ impl Rtc {
     fn open_as(&self, peer: PeerId, client: IpAddr, offerer: Offerer, events: Arc<dyn PeerEvents>) {
         let candidates = Candidates {
             ip: self.ip_for(client),
-            private_ip: self.shared.private_ip_for(client),
-            udp_port: self.shared.address.port(),
-            tcp_port: self.shared.tcp_port,
+            private_ip: self.node.addresses.private_ip_for(client),
+            udp_port: self.node.addresses.address.port(),
+            tcp_port: self.node.addresses.tcp_port,
         };
         self.send_command(Command::Open {
             peer,
@@ -213,7 +214,7 @@ impl Rtc {
             End::Connection(_) => RelaySide::Gateway,
         };
         let peer = self.next_peer();
-        let commands = self.shared.commands.clone();
+        let commands = self.commands().clone();
         let session =
             relay.open_datagrams(session, side, Arc::new(LinkInput { commands, peer }))?;
         self.send_command(Command::Link(peer, Box::new(Link::new(end, session))));
@@ -263,7 +264,7 @@ impl Rtc {
     #[must_use]
     pub fn track_sink(&self, track: TrackId) -> Arc<dyn TrackSink> {
         Arc::new(CallerInput {
-            shared: Arc::clone(&self.shared),
+            commands: self.commands().clone(),
             track: CallerTrack::new(track),
         })
     }
@@ -285,14 +286,14 @@ impl Rtc {
                 | Command::SetMuted(..)
         );
         if can_wait {
-            self.shared.commands.send_lazily(command)
+            self.commands().send_lazily(command)
         } else {
-            self.shared.commands.send(command)
+            self.commands().send(command)
         }
     }
 }
 
-impl Shared {
+impl Addresses {
     fn ip_for(&self, client: IpAddr) -> IpAddr {
         self.advertised_ip
             .unwrap_or_else(|| self.own_ip_for(client))
@@ -323,7 +324,7 @@ impl Shared {
 }
 
 struct CallerInput {
-    shared: Arc<Shared>,
+    commands: Sender<Command>,
     track: Arc<CallerTrack>,
 }
 
@@ -334,7 +335,7 @@ impl TrackSink for CallerInput {
         }
         let command = Command::Packet(Arc::clone(&self.track), packet);
         // A packet that the thread cannot take is lost: a media thread must not wait.
-        let _ = self.shared.commands.try_send_lazily(command);
+        let _ = self.commands.try_send_lazily(command);
     }
 
     fn needs_opus(&self, original: Codec) -> bool {
@@ -342,7 +343,7 @@ impl TrackSink for CallerInput {
     }
 
     fn flush(&self) {
-        self.shared.commands.wake();
+        self.commands.wake();
     }
 }
 

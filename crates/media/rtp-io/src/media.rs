@@ -15,7 +15,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::thread::JoinHandle;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tandem_audio::{Endpointing, Prompt, Signal, Sound};
 use tandem_model::{MachineDetection, VoiceRole};
@@ -352,20 +352,25 @@ impl Media {
         self.shared.router.join(leg, mix);
     }
 
-    /// The id of a new mix. `number` must differ from that of every other mix, and `key` modulo the number of threads chooses
-    /// the thread.
+    /// Chooses the thread of a new mix, and returns its id. `number` must differ from that of every other mix.
     #[must_use]
-    pub fn mix_id(&self, number: u64, key: u64) -> MixId {
-        let shards = self.shared.router.shards() as u64;
-        MixId(number * shards + key % shards)
+    pub fn place_mix(&self, number: u64, first_leg: Option<LegId>) -> MixId {
+        self.shared
+            .router
+            .place_mix(number, first_leg, Instant::now())
     }
 
-    /// A key for [`Self::mix_id`] with which this leg need not change its thread. `None` if the thread of `other_key` has
-    /// far fewer legs.
+    /// The index of the thread that a mix is on.
     #[must_use]
-    pub fn key_near(&self, leg: LegId, other_key: u64) -> Option<u64> {
-        let shard = self.shared.router.shard_unless_busier(leg, other_key)?;
-        Some(shard as u64)
+    pub fn thread_of(&self, mix: MixId) -> usize {
+        mix.shard(self.shared.router.shards())
+    }
+
+    /// Steers new mixes by the load of the threads; see [`Placement::record_loads`](crate::Placement::record_loads).
+    pub fn record_loads(&self, loads: &[f64], max_load: f64) {
+        self.shared
+            .router
+            .record_loads(loads, max_load, Instant::now());
     }
 
     /// Removes a leg from its mix.

@@ -1,4 +1,5 @@
 //! Measures the threads that carry audio, and tells the gateway how many more calls they can take.
+//! The engines get the loads too, and choose the threads of new rooms by them.
 //!
 //! `room` is the number of further calls with agents that the measured load allows. `Headroom` turns it into the
 //! `vacancy`, the number that is admitted.
@@ -11,10 +12,11 @@ use std::time::{Duration, Instant};
 
 use tandem_limits::{CallCounts, Headroom};
 use tandem_membership::nodes::Nodes;
+use tandem_rooms::Rtc;
 use tandem_rtp_io::Media;
 use tandem_tasks::coarse_sleep;
 
-use self::threads::AudioThreads;
+use self::threads::{AudioThreads, MEDIA, WEBRTC};
 use crate::periodic::PERIOD;
 
 /// The time between two measurements while the node has calls. A higher load is noticed after three.
@@ -26,6 +28,7 @@ const NO_LIMIT: u8 = 100;
 pub(crate) struct Admission {
     pub(crate) nodes: Arc<Nodes>,
     pub(crate) media: Media,
+    pub(crate) rtc: Option<Rtc>,
     pub(crate) cores: usize,
     /// The number of media and WebRTC threads.
     pub(crate) threads: usize,
@@ -42,8 +45,13 @@ impl Admission {
         loop {
             let now = Instant::now();
             threads.measure(now);
+            let max_load = f64::from(self.max_percent) / 100.0;
+            self.media.record_loads(&threads.loads(MEDIA), max_load);
+            if let Some(rtc) = &self.rtc {
+                rtc.record_loads(&threads.loads(WEBRTC), max_load);
+            }
             let counts = self.counts();
-            let room = threads.room(f64::from(self.max_percent) / 100.0);
+            let room = threads.room(max_load);
             let vacancy = headroom.vacancy(room, counts, now);
             if self.max_percent < NO_LIMIT {
                 if capacity.is_exhausted() != (vacancy == 0) {

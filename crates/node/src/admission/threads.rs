@@ -10,8 +10,12 @@ use tandem_telemetry::instruments;
 /// The share of a core that a call with an agent is expected to take. It is well above the measured one, for slower machines
 /// and for recordings.
 const CALL_COST: f64 = 0.007;
-/// The name of each kind of thread without its number, and its part of [`CALL_COST`].
-const KINDS: [(&str, f64); 3] = [("rtp-", 0.65), ("rtc-", 0.35), ("rtc-port", 0.03)];
+/// The name of a media thread without its number.
+pub(super) const MEDIA: &str = "rtp-";
+/// The name of a WebRTC thread without its number.
+pub(super) const WEBRTC: &str = "rtc-";
+/// Each kind of thread, and its part of [`CALL_COST`].
+const KINDS: [(&str, f64); 3] = [(MEDIA, 0.65), (WEBRTC, 0.35), ("rtc-port", 0.03)];
 
 /// The media and WebRTC threads of this process.
 pub(super) struct AudioThreads {
@@ -42,8 +46,11 @@ impl AudioThreads {
                 load: ThreadLoad::default(),
             })
         });
+        let mut threads: Vec<_> = threads.collect();
+        // The shorter name has the smaller number.
+        threads.sort_by_key(|thread| (thread.name.len(), thread.name.clone()));
         Self {
-            threads: threads.collect(),
+            threads,
             cores: u32::try_from(cores).unwrap_or(u32::MAX),
             total: ThreadLoad::default(),
         }
@@ -66,19 +73,22 @@ impl AudioThreads {
         instruments::thread_load("all", self.total.get());
     }
 
-    /// The spare capacity: the number of further calls with agents that would bring any one thread, or all together, to
-    /// `max_load`.
+    /// The loads of the threads of one kind, in the order of their numbers.
+    pub(super) fn loads(&self, kind: &str) -> Vec<f64> {
+        self.threads
+            .iter()
+            .filter(|thread| is_of_kind(&thread.name, kind))
+            .map(|thread| thread.load.get())
+            .collect()
+    }
+
+    /// The spare capacity: the number of further calls with agents that would bring each thread of one kind, or all
+    /// threads together, to `max_load`.
     pub(super) fn room(&self, max_load: f64) -> u64 {
         let mut room = (max_load - self.total.get()) * f64::from(self.cores) / CALL_COST;
         for (kind, part) in KINDS {
-            let threads = self
-                .threads
-                .iter()
-                .filter(|thread| is_of_kind(&thread.name, kind));
-            // New rooms spread evenly, so the busiest thread gets its part of them, too.
-            let cost = CALL_COST * part / threads.clone().count() as f64;
-            for thread in threads {
-                room = room.min((max_load - thread.load.get()) / cost);
+            if let Some(spare) = spare_load(&self.loads(kind), max_load) {
+                room = room.min(spare / (CALL_COST * part));
             }
         }
         // The conversion turns a negative number into 0.
@@ -100,6 +110,15 @@ impl Thread {
     }
 }
 
+/// The load that these threads can still take; `None` if there are none. A full thread gets no new rooms, and so takes
+/// nothing from the others.
+fn spare_load(loads: &[f64], max_load: f64) -> Option<f64> {
+    loads
+        .iter()
+        .map(|load| (max_load - load).max(0.0))
+        .reduce(|sum, spare| sum + spare)
+}
+
 fn is_of_kind(name: &str, kind: &str) -> bool {
     name.trim_end_matches(char::is_numeric) == kind
 }
@@ -111,6 +130,13 @@ mod tests {
     use tandem_test_kit::until;
 
     use super::*;
+
+    #[test]
+    fn full_thread_leaves_the_others_their_room() {
+        assert_eq!(spare_load(&[1.0, 0.5, 0.25], 0.75), Some(0.75));
+        assert_eq!(spare_load(&[1.0, 0.75], 0.75), Some(0.0));
+        assert_eq!(spare_load(&[], 0.75), None);
+    }
 
     #[test]
     fn busy_thread_leaves_no_room() {

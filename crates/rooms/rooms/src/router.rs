@@ -12,7 +12,7 @@ use std::sync::{Arc, Weak};
 
 use tandem_model::{ParticipantSid, RoomName, TrackId, VoiceRole};
 use tandem_room::MediaPath;
-use tandem_rtc_io::{PeerCommand, PeerId, RoomKey, Rtc};
+use tandem_rtc_io::{PeerCommand, PeerId, Rtc};
 use tandem_rtp_io::{LegId, Media, MixId, TrackInput, VoiceSink};
 
 /// A map by ids that this node has drawn. Peers cannot choose them, so a new room needs no random seeds.
@@ -117,13 +117,8 @@ pub struct Engines {
 impl Bridge for Engines {
     fn place(&self, room: &RoomName, number: u64, first_leg: Option<LegId>) -> Option<RoomEngines> {
         let rtc = self.rtc.for_room(room);
-        // One key chooses both threads, so that a media thread exchanges its batches with few WebRTC threads.
-        let RoomKey(key) = rtc.room_key();
-        // Among the media threads that suit, that of the first caller saves moving its socket.
-        let near = first_leg
-            .and_then(|leg| self.media.key_near(leg, key))
-            .filter(|near| rtc.shares_thread(RoomKey(*near)));
-        let mix = self.media.mix_id(number, near.unwrap_or(key));
+        let mix = self.media.place_mix(number, first_leg);
+        rtc.prefer_thread_beside(self.media.thread_of(mix));
         let media = self.media.clone();
         let bridge = Arc::new(Self { media, rtc });
         Some(RoomEngines { bridge, mix })

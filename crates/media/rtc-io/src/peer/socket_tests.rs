@@ -132,6 +132,10 @@ fn clients_reach_the_thread_of_their_room() {
     let (rtc, owner) = crate::start(config).expect("threads");
     // Enough connections that the reader and each thread rest between their rounds.
     for room in 0..2 * THREADS {
+        let mut loads = [1.0; THREADS];
+        loads[room % THREADS] = 0.0;
+        // The former loads count until they are out of date.
+        (0..10).for_each(|_| rtc.record_loads(&loads, 1.0));
         let rtc = rtc.for_key(RoomKey(room as u64));
         for socket in [Socket::udp(rtc.address()), Socket::tcp(tcp_address)] {
             assert_eq!(connect(&rtc, socket), format!("rtc-{}", room % THREADS));
