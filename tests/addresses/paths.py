@@ -122,7 +122,6 @@ def repeat_invite(fault):
         dialling = threads.submit(world.carrier.invite, dialog, "caller", Quirk.STRICT, DEADLINE_SECONDS)
         (extra,) = until("the callee is called", lambda: list(callee.legs.values()))
         until("the callee's answer is confirmed", extra.acknowledged.is_set)
-        # Any gateway may have placed the callee's call.
         until("both calls are copied", lambda: sum(node.copies("owner") for node in world.nodes) == 2 and world[2].copies("standby"))
 
         fault(world[1])

@@ -23,7 +23,7 @@ pub enum PlacementReason {
     FellBack,
     /// No gateway in the country's own regions takes the call, and there is no default route.
     Nearest,
-    /// No route applies: every region may serve, the deciding node's region first.
+    /// No route applies: every region may serve, first that of the call's room or of the deciding node.
     Unrestricted,
     /// The call is inbound, and its carrier may send it to the region.
     Inbound,

@@ -3,9 +3,9 @@
 //! The catalog's country routes give the allowed regions and their order; heartbeats give the state of each gateway.
 //! The live path, the dry run and *explain* share one function, [`place`].
 //!
-//! `regions_to_try` lists the regions to try, and `choose` takes the least loaded gateway of the first region that has a free
-//! one. A *country route*, also called an *entry*, lists the regions from which calls to one country may leave. The
-//! default route is for countries without their own.
+//! `regions_to_try` lists the regions to try, and `choose` takes a gateway of the first region that has a free one: that
+//! of the call's room, or else the least loaded. A *country route*, also called an *entry*, lists the regions from which
+//! calls to one country may leave. The default route is for countries without their own.
 
 use std::cmp::Reverse;
 use std::fmt;
@@ -22,6 +22,9 @@ pub use crate::country_routes::PlacementReason;
 /// The step for comparing loads, in thousandths: loads in the same step count as equal. Heartbeats are up to a second
 /// old, so with finer steps all calls of that second would go to one gateway.
 const LOAD_STEP: u32 = 50;
+/// The share of its limit of calls, in thousandths, from which a gateway leaves the callees of its rooms to others. The
+/// rest is kept for inbound calls, which their carrier sends to this gateway whatever its load.
+const NEARLY_FULL: u32 = 800;
 
 /// A gateway, as the deciding node knows it from heartbeats.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -75,6 +78,16 @@ pub struct DecidingNode {
     pub region: Option<Region>,
 }
 
+/// The gateway that has the room of a call, or its caller. A call that leaves from there needs no relay for its audio, and
+/// depends on no second node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RoomGateway {
+    /// The gateway's number in the cluster.
+    pub node: u64,
+    /// The calls that the deciding node has just given to it, and that its [`Load`] may not show yet.
+    pub unreported_calls: u32,
+}
+
 /// A call that needs a gateway.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PlacementRequest<'a> {
@@ -88,6 +101,8 @@ pub struct PlacementRequest<'a> {
     pub residency: &'a Residency,
     /// The address from which the call must leave; `None` for any.
     pub source_ip: Option<IpAddr>,
+    /// The gateway that is preferred within its region; `None` if the call opens its room.
+    pub room_gateway: Option<RoomGateway>,
     /// The call's id, which spreads calls over equal gateways.
     pub call: &'a str,
 }
@@ -131,6 +146,8 @@ pub enum Outcome {
     Chosen,
     /// The gateway could take the call, but another one is preferred.
     NotNeeded,
+    /// The gateway has the call's room, but keeps its remaining capacity for inbound calls.
+    NearlyFull,
     /// The gateway serves only other countries.
     OtherCountries,
     /// The gateway is outside the regions that the call never leaves.
@@ -158,9 +175,10 @@ pub struct Placed {
     pub steps: Vec<Step>,
 }
 
-/// Chooses the least loaded gateway of the first region where a gateway takes the call. Among equally loaded gateways
-/// the deciding node comes first, then the order given by a hash of the call's id. `round_trip` is the distance of a
-/// gateway from the deciding node. A gateway that has lost its path to the carrier is chosen only if no other one is left.
+/// Chooses a gateway of the first region where one takes the call: that of the call's room unless it is nearly full, or
+/// else the least loaded. Among equally loaded gateways the deciding node comes first, then the order given by a hash of
+/// the call's id. `round_trip` is the distance of a gateway from the deciding node. A gateway that has lost its path to the
+/// carrier is chosen only if no other one is left.
 ///
 /// # Errors
 /// [`Unplaced`] in the outcome if no allowed region has a gateway for the call.
@@ -204,7 +222,12 @@ fn place_among(
             steps: Vec::new(),
         };
     }
-    let mut regions = regions_to_try(&routes, request.region, here);
+    // Where the routes leave the choice of the region open, the call stays with its room.
+    let home = gateways
+        .iter()
+        .find(|gateway| request.stays_at(gateway))
+        .map_or(here.region.as_ref(), |gateway| gateway.region.as_ref());
+    let mut regions = regions_to_try(&routes, request.region, home);
     if routes.falls_back_anywhere() {
         let (named, mut others): (Vec<_>, Vec<_>) = gateways
             .iter()
@@ -215,7 +238,7 @@ fn place_among(
         };
         if !named.iter().any(is_healthy) {
             others.sort_by_cached_key(|one| {
-                (one.region != here.region, round_trip(one.node), one.node)
+                (one.region.as_ref() != home, round_trip(one.node), one.node)
             });
             for gateway in others {
                 if let Some(region) = &gateway.region
@@ -284,7 +307,12 @@ fn choose(
             if chosen.is_some_and(|best| best.node == one.node) {
                 return (one.node, Outcome::Chosen);
             }
-            (one.node, request.judge(one))
+            match request.judge(one) {
+                Outcome::NotNeeded if request.is_room_gateway(one) => {
+                    (one.node, Outcome::NearlyFull)
+                }
+                outcome => (one.node, outcome),
+            }
         };
         let mut outcomes: Vec<_> = there.iter().map(outcome).collect();
         outcomes.sort_unstable();
@@ -322,7 +350,7 @@ pub fn registrar_of(
     gateways: &[GatewayView],
 ) -> Option<u64> {
     let routes = CountryRoutes::of_call(catalog, None, country);
-    let mut regions = regions_to_try(&routes, None, &DecidingNode::ANY);
+    let mut regions = regions_to_try(&routes, None, None);
     if routes.falls_back_anywhere() {
         // Distances differ from node to node, so the nearest region cannot decide here.
         let anywhere = RegionFilter::Elsewhere(Vec::new());
@@ -348,7 +376,7 @@ pub fn may_serve(
     gateway: &GatewayView,
 ) -> bool {
     let routes = CountryRoutes::of_call(catalog, trunk, country);
-    let parts = regions_to_try(&routes, None, &DecidingNode::ANY);
+    let parts = regions_to_try(&routes, None, None);
     judge(gateway, country) != Outcome::OtherCountries
         && parts.iter().any(|(within, _)| within.has(gateway))
 }
@@ -382,14 +410,33 @@ impl PlacementRequest<'_> {
         }
         outcome
     }
-}
 
-impl DecidingNode {
-    /// For decisions that must not depend on the deciding node: no region is preferred.
-    const ANY: Self = Self {
-        node: 0,
-        region: None,
-    };
+    fn is_room_gateway(&self, gateway: &GatewayView) -> bool {
+        self.room_gateway
+            .is_some_and(|room| room.node == gateway.node)
+    }
+
+    /// Whether a gateway has the call's room, and should take the call.
+    ///
+    /// Its use of the processor does not count, because relaying a call's audio costs it as much as carrying the call.
+    fn stays_at(&self, gateway: &GatewayView) -> bool {
+        self.is_room_gateway(gateway)
+            && self.judge(gateway) == Outcome::NotNeeded
+            && self
+                .load_of(gateway)
+                .is_some_and(|load| load.calls_permille() < NEARLY_FULL)
+    }
+
+    /// `None` unless the gateway is ready.
+    fn load_of(&self, gateway: &GatewayView) -> Option<Load> {
+        let GatewayState::Ready(mut load) = gateway.state else {
+            return None;
+        };
+        if let Some(room) = self.room_gateway.filter(|room| room.node == gateway.node) {
+            load.calls = load.calls.saturating_add(room.unreported_calls);
+        }
+        Some(load)
+    }
 }
 
 /// A subset of the gateways.
@@ -418,16 +465,14 @@ impl RegionFilter {
     }
 }
 
-/// The regions to try for a call, in order and without duplicates.
+/// The regions to try for a call, in order and without duplicates. If no route applies, `home` follows the preferred one.
 fn regions_to_try(
     routes: &CountryRoutes<'_>,
     preferred: Option<&Region>,
-    here: &DecidingNode,
+    home: Option<&Region>,
 ) -> Vec<(RegionFilter, PlacementReason)> {
     let Some(mut all) = routes.regions() else {
-        let near = here
-            .region
-            .iter()
+        let near = home
             .filter(|near| Some(*near) != preferred)
             .map(|region| (region, PlacementReason::Unrestricted));
         let named = preferred.map(|region| (region, PlacementReason::Preferred));
@@ -480,22 +525,14 @@ fn best<'a>(
         .filter(|gateway| request.judge(gateway) == Outcome::NotNeeded);
     let rank = |one: &&&GatewayView| {
         (
-            one.state.load_step(),
+            !request.stays_at(one),
+            request.load_of(one).map(|load| load.permille() / LOAD_STEP),
             one.node != here.node,
             Reverse(weight(request.call, one.node)),
             one.node,
         )
     };
     takes.min_by_key(rank).copied()
-}
-
-impl GatewayState {
-    fn load_step(self) -> u32 {
-        match self {
-            Self::Ready(load) => load.permille() / LOAD_STEP,
-            Self::Away | Self::Starting | Self::Draining => u32::MAX,
-        }
-    }
 }
 
 impl Load {
@@ -508,10 +545,12 @@ impl Load {
     /// The share of calls or of the processor in use, whichever is higher, in thousandths.
     #[must_use]
     pub fn permille(self) -> u32 {
+        self.calls_permille().max(self.cpu_permille)
+    }
+
+    fn calls_permille(self) -> u32 {
         let most = u64::from(self.most_calls.max(1));
-        let calls = u64::from(self.calls) * 1_000 / most;
-        let calls = u32::try_from(calls).unwrap_or(u32::MAX);
-        calls.max(self.cpu_permille)
+        u32::try_from(u64::from(self.calls) * 1_000 / most).unwrap_or(u32::MAX)
     }
 }
 
@@ -534,9 +573,10 @@ fn unplaced(request: &PlacementRequest<'_>, steps: &[Step]) -> Unplaced {
         Some(Outcome::LacksSourceIp) => ReasonCode::SourceIpUnavailable,
         Some(Outcome::Away | Outcome::Starting | Outcome::PathLost) => ReasonCode::GatewaysAway,
         Some(Outcome::OutsideRegions) => ReasonCode::OutsideRegions,
-        Some(Outcome::Chosen | Outcome::NotNeeded | Outcome::OtherCountries) | None => {
-            ReasonCode::NoGateway
-        }
+        Some(
+            Outcome::Chosen | Outcome::NotNeeded | Outcome::NearlyFull | Outcome::OtherCountries,
+        )
+        | None => ReasonCode::NoGateway,
     };
     let call = request.country.map_or_else(
         || "the call".to_owned(),
@@ -579,6 +619,7 @@ impl fmt::Display for Outcome {
         formatter.write_str(match self {
             Self::Chosen => "chosen",
             Self::NotNeeded => "not needed",
+            Self::NearlyFull => "nearly full",
             Self::OtherCountries => "for other countries only",
             Self::OutsideRegions => "outside the call's regions",
             Self::LacksSourceIp => "without the source address",

@@ -90,6 +90,7 @@ pub(crate) fn request(request: wire::PlaceRequest) -> Result<OutboundRequest, &'
         },
         // The sending node has chosen the gateway already.
         region: None,
+        room_gateway: None,
         residency: Residency::from_names(&request.residency).map_err(|_| "residency")?,
         limits: OutboundLimits {
             ringing_timeout: request.ringing_timeout_ms.map(Duration::from_millis),

@@ -45,6 +45,7 @@ pub mod toll;
 mod transfer;
 mod trunk_choice;
 mod trunk_route;
+mod unreported_calls;
 
 pub use carriers::{Carriers, Prober, TrunkFailure, TrunkReport, WitnessService};
 pub use forwarding::forwarded;

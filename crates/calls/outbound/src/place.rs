@@ -30,6 +30,7 @@ use crate::outcome::RingingCall;
 use crate::pacing::Pacer;
 use crate::plan::{self, Attempt, Stage};
 use crate::trunk_choice::may_try_another_gateway;
+use crate::unreported_calls::UnreportedCalls;
 use crate::{
     CallFailed, CallPlaced, Carriers, ChosenTrunk, LocalGateway, NotTaken, OutboundRequest,
     PlaceError, PlacedCall, PlacementMetrics, Refusals, Settlement, TrunkChooser, TrunkRouter,
@@ -94,6 +95,7 @@ impl Outbound {
             pacer,
             passed,
             carriers: Carriers::start(Arc::clone(&nodes), tasks),
+            unreported: UnreportedCalls::default(),
         });
         Arc::new(Self {
             nodes,
@@ -151,6 +153,16 @@ impl Outbound {
         request.residency = plan::residency(&request, &self.nodes.plane().cluster_catalog());
         let planner = self.chooser.planner(&request, &Refusals::default());
         planner.plan(&request, Stage::Placement).collect()
+    }
+
+    /// The [`OutboundRequest::room_gateway`] of a call on behalf of one at this gateway, whose room is at `host`. If that
+    /// node is no gateway, the two calls still share one.
+    #[must_use]
+    pub fn gateway_for_second_leg(&self, host: Option<NodeId>) -> NodeId {
+        let own = self.nodes.plane().node_id();
+        let is_gateway = |host| self.nodes.gateways().iter().any(|one| one.node == host);
+        host.filter(|host| *host != own && is_gateway(*host))
+            .unwrap_or(own)
     }
 
     /// Whether the plan of a call lets it leave from this gateway, over its present trunk.
@@ -377,6 +389,9 @@ impl Outbound {
         request: &OutboundRequest,
     ) -> Result<Result<RingingCall, NotTaken>, PlaceError> {
         if node != self.nodes.plane().node_id() {
+            if request.room_gateway == Some(node) {
+                self.chooser.unreported.add_at(node, Instant::now());
+            }
             let handed_over = hand_over(&self.nodes, node, request);
             return handed_over.instrument(spans::call_offer(node)).await;
         }
@@ -385,6 +400,7 @@ impl Outbound {
         {
             return Ok(Err(why));
         }
+        let _beginning = self.chooser.unreported.add_here();
         let shared = match self.gateway.begin(request.clone()).await {
             Ok(shared) => shared,
             Err(why) => return Ok(Err(why)),

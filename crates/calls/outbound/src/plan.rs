@@ -12,8 +12,8 @@ use std::time::Duration;
 use tandem_catalog::{ClusterCatalog, ProjectCatalog};
 use tandem_consensus::NodeId;
 use tandem_dispatch::placement::{
-    DecidingNode, GatewayState, GatewayView, Placed, PlacementReason, PlacementRequest, Unplaced,
-    place,
+    DecidingNode, GatewayState, GatewayView, Placed, PlacementReason, PlacementRequest,
+    RoomGateway, Unplaced, place,
 };
 use tandem_dispatch::residency::of_outbound;
 use tandem_model::{CallId, OutboundTrunk, ReasonCode, Residency, TrunkId};
@@ -53,6 +53,9 @@ pub trait LiveState {
 
     /// The distance of a gateway from the deciding node.
     fn round_trip(&self, node: NodeId) -> Duration;
+
+    /// See [`RoomGateway::unreported_calls`].
+    fn unreported_calls(&self, node: NodeId) -> u32;
 }
 
 /// All that the plan of a call depends on, beside its request.
@@ -169,6 +172,14 @@ struct Ranked<'a> {
     drawback: Option<Drawback>,
 }
 
+/// The place from which an attempt is planned.
+#[derive(Clone, PartialEq)]
+struct Origin {
+    decider: DecidingNode,
+    /// `None` once the call is at another gateway, or has begun. It then stays where it is, if its next trunk allows that.
+    room_gateway: Option<NodeId>,
+}
+
 impl Planner<'_> {
     /// The attempts of a call. Each is checked against its limits only when it is taken from the iterator, so a call pays
     /// for no trunk that it does not reach.
@@ -177,30 +188,32 @@ impl Planner<'_> {
         request: &'p OutboundRequest,
         stage: Stage,
     ) -> impl Iterator<Item = Attempt> + 'p {
+        let first = self.origin(request, stage);
         let trunks = trunks(request, &self.catalog).into_iter();
         let mut ranked = Vec::from_iter(
-            trunks.map(|trunk| self.rank(request, trunk, &request.residency, stage, &self.here)),
+            trunks.map(|trunk| self.rank(request, trunk, &request.residency, stage, &first)),
         );
         // The sort is stable, so priorities and weights decide among equals.
         ranked.sort_by_key(|one| (one.placed.outcome.is_err(), one.drawback));
         let has_begun = stage == Stage::Failover || request.earlier_invite().is_some();
         // The first INVITE fixes the regions of a call, because its room and its copies may then be anywhere in them.
         let mut fixed = has_begun.then(|| request.residency.clone());
-        let mut here = self.here.clone();
+        let mut origin = first.clone();
         ranked.into_iter().map(move |mut ranked| {
             let regions = fixed.as_ref().unwrap_or(&request.residency);
-            if *regions != request.residency || here.node != self.here.node {
-                ranked = self.rank(request, ranked.trunk, regions, stage, &here);
+            if *regions != request.residency || origin != first {
+                ranked = self.rank(request, ranked.trunk, regions, stage, &origin);
             }
             let attempt = self.attempt(request, ranked, fixed.as_ref());
             if let (None, Ok(gateway)) = (&attempt.obstacle, &attempt.placed.outcome) {
                 fixed.get_or_insert_with(|| attempt.request.residency.clone());
                 // The gateway of one attempt decides about the next one.
                 if stage == Stage::Placement {
-                    here = DecidingNode {
+                    origin.decider = DecidingNode {
                         node: gateway.node,
                         region: gateway.region.clone(),
                     };
+                    origin.room_gateway.take_if(|node| *node != gateway.node);
                 }
             }
             attempt
@@ -210,14 +223,17 @@ impl Planner<'_> {
     /// The gateway of a call over its present trunk.
     #[must_use]
     pub fn place(&self, request: &OutboundRequest) -> Placed {
-        self.rank(
-            request,
-            None,
-            &request.residency,
-            Stage::Placement,
-            &self.here,
-        )
-        .placed
+        let stage = Stage::Placement;
+        let origin = self.origin(request, stage);
+        self.rank(request, None, &request.residency, stage, &origin)
+            .placed
+    }
+
+    fn origin(&self, request: &OutboundRequest, stage: Stage) -> Origin {
+        Origin {
+            decider: self.here.clone(),
+            room_gateway: request.room_gateway.filter(|_| stage == Stage::Placement),
+        }
     }
 
     fn rank<'t>(
@@ -226,9 +242,16 @@ impl Planner<'_> {
         trunk: Option<&'t OutboundTrunk>,
         residency: &Residency,
         stage: Stage,
-        here: &DecidingNode,
+        origin: &Origin,
     ) -> Ranked<'t> {
-        let wanted = placement_request(request, trunk, residency);
+        let here = &origin.decider;
+        let wanted = PlacementRequest {
+            room_gateway: origin.room_gateway.map(|node| RoomGateway {
+                node,
+                unreported_calls: self.state.unreported_calls(node),
+            }),
+            ..placement_request(request, trunk, residency)
+        };
         let line = wanted
             .trunk
             .map_or(LineGateway::Any, |id| self.state.line(id));
@@ -406,6 +429,7 @@ fn placement_request<'a>(
         region: request.region.as_ref(),
         residency,
         source_ip: request.source_ip(),
+        room_gateway: None,
         call: request.call.as_str(),
     };
     let route = request.dial.route.as_ref();

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use tandem_catalog::ProjectCatalog;
+use tandem_consensus::NodeId;
 use tandem_dispatch::parties::{OutboundCall, Parties};
 use tandem_dispatch::{account_attributes, residency};
 use tandem_model::{
@@ -30,6 +31,8 @@ pub struct OutboundRequest {
     pub participant: OutboundParticipant,
     /// The preferred region of the gateway. Only the node that chooses the gateway reads it.
     pub region: Option<Region>,
+    /// The gateway that has the call's room or its caller, if that is known. Only the node that chooses the gateway reads it.
+    pub room_gateway: Option<NodeId>,
     /// The regions that the call never leaves: those of its country's route, and of the call that it continues.
     pub residency: Residency,
     /// Timeouts for ringing and for the whole call.
@@ -354,6 +357,7 @@ impl OutboundRequest {
             },
             dial,
             region: None,
+            room_gateway: None,
             residency: Residency::ANYWHERE,
             limits: OutboundLimits::default(),
             owner: CallOwner::default(),

@@ -16,7 +16,7 @@ samples! { s,
         is_emergency, inheritance, correlation_id, other_parties, earlier,
         owner: fill!(s, CallOwner { key, account, limits, narrowed, inherited, trunks }),
         // Only the node that chooses the gateway reads these.
-        region: None, may_be_repeat: false,
+        region: None, room_gateway: None, may_be_repeat: false,
     }
     struct Dial { trunk_id, trunk, route, same_carrier, number, own, from_number, display_name, origin, dtmf, phones }
     struct TrunkRoute { set, untried, attempt_timeout, failover, overrides, trunk_number }

@@ -18,6 +18,7 @@ use crate::lines::{LineGateway, Lines};
 use crate::pacing::{Pacer, Permit, Rate};
 use crate::passed_calls::PassedCalls;
 use crate::plan::{Attempt, Drawback, LiveState, Obstacle, Planner, Stage};
+use crate::unreported_calls::UnreportedCalls;
 use crate::{Carriers, NotTaken, OutboundRequest};
 
 /// A trunk is below its rate if a call gets its turn within this time.
@@ -71,6 +72,7 @@ pub struct TrunkChooser {
     pub(crate) pacer: Arc<Pacer>,
     pub(crate) passed: Arc<PassedCalls>,
     pub(crate) carriers: Arc<Carriers>,
+    pub(crate) unreported: UnreportedCalls,
 }
 
 impl LiveState for TrunkChooser {
@@ -88,6 +90,14 @@ impl LiveState for TrunkChooser {
 
     fn round_trip(&self, node: NodeId) -> Duration {
         self.nodes.links().estimate(node).unwrap_or(Duration::MAX)
+    }
+
+    fn unreported_calls(&self, node: NodeId) -> u32 {
+        if node == self.nodes.plane().node_id() {
+            self.unreported.here()
+        } else {
+            self.unreported.at(node, Instant::now())
+        }
     }
 }
 
@@ -201,7 +211,7 @@ impl TrunkChooser {
     ) -> Planner<'_> {
         let mut planner = self.planner(request, refusals);
         let state = GatewayState::Ready(Load {
-            most_calls: 1,
+            most_calls: u32::MAX,
             ..Load::default()
         });
         let node = planner.here.node;

@@ -11,6 +11,7 @@ mod relayed_clients;
 mod replication;
 mod revoked_tokens;
 mod room_loss;
+mod same_gateway;
 mod source_ip;
 mod vault;
 

@@ -320,9 +320,12 @@ fn quota_holds_across_nodes() {
             (usage["calls_today"] == calls).then_some(())
         });
     };
-    let call = |http| {
+    let call = |http: SocketAddr| {
+        // A room of its own, or the call would leave from the gateway of the first.
+        let mut request = request(&trunk, ORDINARY);
+        request["room_name"] = json!(http.to_string());
         until("a gateway is ready", || {
-            post(http, CREATE, &request(&trunk, ORDINARY))
+            post(http, CREATE, &request)
                 .ok()
                 .filter(|answer| answer.0 != 503)
                 .map(outcome)

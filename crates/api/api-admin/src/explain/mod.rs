@@ -36,6 +36,7 @@ use tandem_api_calls::records::Records;
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::Routing;
 use tandem_failover_io::Replication;
+use tandem_membership::nodes::Nodes;
 use tandem_model::{ProjectId, Revision};
 use tandem_outbound::Outbound;
 use tandem_usage::Usage;
@@ -50,6 +51,7 @@ pub(crate) struct ExplainService {
     calls: CallService,
     commands: Commands,
     forwarder: Forwarder,
+    nodes: Arc<Nodes>,
     outbound: Arc<Outbound>,
     planner: DraftPlanner,
     records: Records,
@@ -65,6 +67,7 @@ impl ExplainService {
             calls: CallService::new(handles),
             commands: handles.commands.clone(),
             forwarder: handles.forwarder.clone(),
+            nodes: Arc::clone(&handles.membership.nodes),
             outbound: Arc::clone(&handles.outbound),
             planner: DraftPlanner::new(handles),
             records,

@@ -4,6 +4,7 @@
 use tandem_api_calls::attempts_to_wire;
 use tandem_call::ringing::Failure;
 use tandem_catalog::ProjectCatalog;
+use tandem_dispatch::placement::{Placed, Placement, PlacementRequest, place_inbound};
 use tandem_dispatch::{Attempt, BuiltInRule, Routed, emergency};
 use tandem_model::{
     Account, CallId, DispatchRule, Fallback, PhoneNumber, ReasonCode, Residency, RoomName,
@@ -55,9 +56,11 @@ impl ExplainService {
         let preview = |call: OutsideCall<'_>| {
             call.preview(first.catalog, router, |number| first.request(number))
         };
-        let Some(request) = first.outside_call().and_then(preview) else {
+        let Some(mut request) = first.outside_call().and_then(preview) else {
             return;
         };
+        let callers_gateway = self.callers_gateway(first);
+        request.room_gateway = callers_gateway.as_ref().map(|gateway| gateway.node);
         let plan = self.outbound.plan(&request);
         answer.attempts = attempts_to_wire(&plan, first.catalog);
         if request.is_emergency && first.account.is_none() {
@@ -67,6 +70,10 @@ impl ExplainService {
             return;
         };
         let Some(obstacle) = &attempt.obstacle else {
+            if let Some(text) = callers_gateway.and_then(|own| gateway_text(&own, &attempt.placed))
+            {
+                answer.cause += &text;
+            }
             let regions = &attempt.request.residency;
             if *regions != first.residency {
                 answer.cause += &format!(
@@ -84,6 +91,45 @@ impl ExplainService {
             refuse(answer, refusal.reason, status);
         }
     }
+
+    /// The gateway that the caller is assumed to reach: this node, unless another one suits the call better. `None` if there
+    /// is no second gateway to choose.
+    fn callers_gateway(&self, first: &FirstLeg<'_>) -> Option<Placement> {
+        let gateways = Some(self.nodes.gateways()).filter(|gateways| gateways.len() > 1)?;
+        let here = self.nodes.here();
+        let wanted = PlacementRequest {
+            trunk: None,
+            country: None,
+            region: None,
+            residency: &first.residency,
+            source_ip: None,
+            room_gateway: None,
+            call: "",
+        };
+        let among = |gateways| place_inbound(&wanted, gateways, &here).outcome.ok();
+        let own = gateways.iter().find(|gateway| gateway.node == here.node);
+        own.and_then(|own| among(std::slice::from_ref(own)))
+            .or_else(|| among(&gateways))
+    }
+}
+
+/// Says whether a second leg stays at the gateway of its caller, or why it does not.
+fn gateway_text(own: &Placement, placed: &Placed) -> Option<String> {
+    let chosen = placed.outcome.as_ref().ok()?;
+    let start = format!(
+        " If the caller reaches node {}, that call leaves from",
+        own.node
+    );
+    if chosen.node == own.node {
+        return Some(format!("{start} there too, so that no audio is relayed."));
+    }
+    let mut outcomes = placed.steps.iter().flat_map(|step| &step.gateways);
+    let why = match outcomes.find(|(node, _)| *node == own.node) {
+        Some((node, outcome)) => format!("node {node} is {outcome}"),
+        None if chosen.region == own.region => "the trunk is registered there".to_owned(),
+        None => "the trunk's country route or registration needs that region".to_owned(),
+    };
+    Some(format!("{start} node {}, because {why}.", chosen.node))
 }
 
 fn refuse(answer: &mut wire::ExplainResponse, reason: ReasonCode, status: u16) {

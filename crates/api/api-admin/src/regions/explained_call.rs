@@ -90,6 +90,7 @@ impl ExplainedCall {
             region: region.as_ref(),
             residency: &residency,
             source_ip: None,
+            room_gateway: None,
             call: id.as_str(),
         };
         Ok(Self {

@@ -81,6 +81,7 @@ impl CallService {
         let mut placed = self.outbound_request(context, request, trunk_id, trunk, revision)?;
         placed.dial.route = route;
         placed.rule = rule;
+        placed.room_gateway = self.rooms.likely_host(&placed.participant.room).await;
         self.check_identity_at_backend(&placed).await?;
         let mut message = wire::SipParticipantInfo {
             participant_identity: placed.participant.identity.to_string(),
@@ -158,7 +159,8 @@ impl CallService {
         let revision = self.plane.catalog().revision();
         let has_identity = !request.participant_identity.is_empty();
         let placed = self.outbound_request(context, request, None, trunk, revision)?;
-        let placed = placed.to_account(account, has_identity);
+        let mut placed = placed.to_account(account, has_identity);
+        placed.room_gateway = self.rooms.likely_host(&placed.participant.room).await;
         self.check_identity_at_backend(&placed).await?;
         let participant = placed.participant.clone();
         let branch = self
@@ -212,6 +214,7 @@ impl CallService {
             rule: None,
             owner: self.call_owner(&context.caller, request.headers.keys())?,
             region: preferred_region(&request),
+            room_gateway: None,
             // The call's plan narrows it.
             residency: Residency::ANYWHERE,
             limits: limits(context, &request)?,

@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use tandem_catalog::{Event, ProjectCatalog};
 use tandem_dispatch::placement::{
     DecidingNode, GatewayState, GatewayView, Load, Outcome, Placed, PlacementReason,
-    PlacementRequest, place_inbound,
+    PlacementRequest, RoomGateway, place_inbound,
 };
 use tandem_model::{
     CountryCode, CountryRoute, CountryRouteSpec, Destination, ReasonCode, Region, Residency,
@@ -75,7 +75,19 @@ fn to(text: &str) -> PlacementRequest<'_> {
         region: None,
         residency: &ANYWHERE,
         source_ip: None,
+        room_gateway: None,
         call: "SCL_1",
+    }
+}
+
+/// A call into a room at gateway 1.
+fn into_room(country: &str, unreported_calls: u32) -> PlacementRequest<'_> {
+    PlacementRequest {
+        room_gateway: Some(RoomGateway {
+            node: 1,
+            unreported_calls,
+        }),
+        ..to(country)
     }
 }
 
@@ -359,6 +371,89 @@ fn least_loaded_gateway_wins() {
 }
 
 #[test]
+fn call_stays_with_its_room_until_that_gateway_is_nearly_full() {
+    let outcomes = |state, other, unreported_calls| {
+        let gateways = [gateway(1, "us", state), gateway(9, "us", ready(other))];
+        let request = into_room("", unreported_calls);
+        let placed = place(&ProjectCatalog::default(), &request, &gateways, &here());
+        Vec::from_iter(placed.steps[0].gateways.iter().map(|(_, outcome)| *outcome))
+    };
+    use Outcome::{Chosen, Draining, Full, NearlyFull, NotNeeded};
+    let busy = Load {
+        most_calls: 100,
+        cpu_permille: 900,
+        ..Load::default()
+    };
+    let overloaded = Load {
+        is_overloaded: true,
+        ..busy
+    };
+    assert_eq!(outcomes(ready(79), 0, 0), [Chosen, NotNeeded]);
+    assert_eq!(
+        outcomes(GatewayState::Ready(busy), 0, 0),
+        [Chosen, NotNeeded]
+    );
+    assert_eq!(outcomes(ready(80), 0, 0), [NearlyFull, Chosen]);
+    assert_eq!(outcomes(ready(0), 50, 80), [NearlyFull, Chosen]);
+    assert_eq!(outcomes(ready(80), 90, 0), [Chosen, NotNeeded]);
+    assert_eq!(
+        outcomes(GatewayState::Ready(overloaded), 0, 0),
+        [Full, Chosen]
+    );
+    assert_eq!(outcomes(GatewayState::Draining, 0, 0), [Draining, Chosen]);
+}
+
+#[test]
+fn room_decides_only_where_routes_and_trunks_leave_a_choice() {
+    let table = table(&[("DE", &["uk", "eu"], FallBack), ("FR", &["ap"], FallBack)]);
+    let ip = [203, 0, 113, 10].into();
+    let trunk = TrunkId::try_new("ST_1").expect("an id");
+    let mut gateways = [(1, "eu"), (2, "eu"), (3, "uk"), (9, "us")]
+        .map(|(node, region)| gateway(node, region, ready(0)));
+    gateways[0].state = ready(50);
+    gateways[0].lost_trunks.push(trunk.clone());
+    gateways[1].source_ips.push(ip);
+    let node = |request| chosen(&place(&table, &request, &gateways, &here())).0;
+    let free = into_room("", 0);
+    let (uk, only_us) = (region("uk"), Residency::within([region("us")]));
+    assert_eq!(node(free), 1);
+    assert_eq!(
+        node(into_room("FR", 0)),
+        1,
+        "the route's region has no gateway"
+    );
+    assert_eq!(node(into_room("DE", 0)), 3);
+    assert_eq!(
+        node(PlacementRequest {
+            region: Some(&uk),
+            ..free
+        }),
+        3
+    );
+    assert_eq!(
+        node(PlacementRequest {
+            residency: &only_us,
+            ..free
+        }),
+        9
+    );
+    assert_eq!(
+        node(PlacementRequest {
+            source_ip: Some(ip),
+            ..free
+        }),
+        2
+    );
+    assert_eq!(
+        node(PlacementRequest {
+            trunk: Some(&trunk),
+            ..free
+        }),
+        9
+    );
+}
+
+#[test]
 fn calls_spread_over_equal_gateways() {
     let gateways: Vec<_> = (1..=3).map(|node| gateway(node, "us", ready(0))).collect();
     let mut counts = [0; 3];
@@ -407,6 +502,7 @@ proptest! {
         gateways in vec(any_gateway(), 0..9),
         entries in vec((0..4_usize, vec(0..4_usize, 1..4), any::<bool>()), 0..4),
         wanted in 0..4_usize,
+        has_room in any::<bool>(),
     ) {
         let gateways: Vec<_> = (1..).zip(gateways).map(|(node, (place, state, own))| GatewayView {
             countries: own.map(|at| country(COUNTRIES[at])).into_iter().collect(),
@@ -423,7 +519,8 @@ proptest! {
             .zip(entries.iter().map(|(.., never)| if *never { NeverLeave } else { FallBack }))
             .map(|((name, regions), policy)| (name, regions, policy)).collect();
         let table = table(&entries);
-        let wanted = to(COUNTRIES.get(wanted).copied().unwrap_or(""));
+        let wanted = COUNTRIES.get(wanted).copied().unwrap_or("");
+        let wanted = if has_room { into_room(wanted, 0) } else { to(wanted) };
 
         let own = wanted.country.and_then(|one| table.country_route(Destination::Country(one)));
         let default = table.country_route(Destination::Default);

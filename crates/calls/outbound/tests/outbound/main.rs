@@ -63,6 +63,34 @@ async fn call_uses_region_of_its_country() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn burst_into_one_room_leaves_a_reserve_at_its_gateway() {
+    let nodes = cluster(&["eu", "eu"]).await;
+    // No call begins, so only the count of the offers shows the load.
+    nodes[0].gateway.is_stuck.store(true, Ordering::Relaxed);
+    let into_room = |number| OutboundRequest {
+        room_gateway: Some(nodes[0].id),
+        ..call(&format!("SCL_{number}"), "US")
+    };
+    let burst = (0..12).map(|number| nodes[0].outbound.place_call(into_room(number)));
+    let offered = wait_until_async("the offers", || counts(&nodes).iter().sum::<usize>() == 12);
+    tokio::select! {
+        _ = futures::future::join_all(burst) => panic!("the calls at the room's gateway are stuck"),
+        () = offered => {}
+    }
+    assert_eq!(counts(&nodes), [8, 4]);
+    let plan = nodes[1].outbound.plan(&into_room(12));
+    assert_eq!(
+        plan[0].placed.outcome.as_ref().map(|gateway| gateway.node),
+        Ok(nodes[0].id)
+    );
+    assert_eq!(
+        nodes[0].outbound.plan(&into_room(12))[0].placed,
+        plan[0].placed
+    );
+    stop(nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn other_gateway_can_place_only_calls_that_may_leave_from_it() {
     let nodes = cluster(&["eu", "us"]).await;
     route(&nodes, "DE", &["eu"], RoutePolicy::NeverLeave).await;

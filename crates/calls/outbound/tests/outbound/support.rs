@@ -376,6 +376,7 @@ pub(crate) fn call(id: &str, country: &str) -> OutboundRequest {
             may_replace: false,
         },
         region: None,
+        room_gateway: None,
         residency: tandem_model::Residency::ANYWHERE,
         limits: OutboundLimits {
             ringing_timeout: Some(Duration::from_millis(1_500)),

@@ -26,6 +26,7 @@ use tracing::field::{DisplayValue, display};
 use tracing::{Instrument as _, Span};
 
 use super::client::{LocalParticipant, locked};
+use super::hosts::Visit;
 use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::service::DELIVERED;
 use super::{
@@ -109,6 +110,7 @@ struct RoomStream {
     entered: wire::Entered,
     notices: Streaming<wire::RoomNotice>,
     _sharing: Sharing,
+    _visit: Visit,
 }
 
 /// The other node's reply to a request to join.
@@ -808,6 +810,7 @@ impl JoinTask {
                 entered,
                 notices,
                 _sharing: self.local.shared_nodes.add(node.id),
+                _visit: self.local.visited.add(&self.join.room, node.id),
             }))),
             Some(Notice::Elsewhere(elsewhere)) => Ok(JoinReply::Elsewhere(elsewhere.node)),
             Some(Notice::Full(full)) if full.is_metadata_limit => Ok(JoinReply::Refused(

@@ -87,7 +87,12 @@ impl LocalNode {
         }
     }
 
-    async fn find_at(&self, rooms: &Rooms, node: u64, query: &Query) -> Result<Answer, Status> {
+    pub(super) async fn find_at(
+        &self,
+        rooms: &Rooms,
+        node: u64,
+        query: &Query,
+    ) -> Result<Answer, Status> {
         if node == self.id {
             return Ok(self.locator().answer(query, rooms, Instant::now()));
         }

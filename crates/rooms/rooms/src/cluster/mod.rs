@@ -7,6 +7,7 @@
 mod backend;
 mod client;
 mod from_wire;
+mod hosts;
 #[cfg(test)]
 mod job_simulation;
 mod join_task;
@@ -25,6 +26,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use ahash::RandomState;
+use hosts::VisitedRooms;
 use join_task::{JoinTask, Start};
 use locator::{Locator, OwnRooms, Purpose, View};
 use relayed::Resumable;
@@ -77,6 +79,7 @@ struct LocalNode {
     /// Wakes [`Cluster::keep_reporting`] after other tasks have given the locator something to report.
     reports_due: Notify,
     shared_nodes: SharedNodes,
+    visited: VisitedRooms,
     /// Participants here whose calls are on other nodes, by relay session.
     remote_handles: Mutex<HashMap<u64, ParticipantHandle, RandomState>>,
     /// The same participants, for gateways that continue their calls.
@@ -128,6 +131,7 @@ impl Cluster {
             locator: Mutex::new(Locator::new(id)),
             reports_due: Notify::new(),
             shared_nodes: SharedNodes::default(),
+            visited: VisitedRooms::default(),
             remote_handles: Mutex::default(),
             resumable: Resumable::default(),
             unreachable: watch::Sender::default(),

@@ -340,6 +340,7 @@ pub(crate) fn place_with(
             may_replace: false,
         },
         region: None,
+        room_gateway: None,
         residency: within(&["eu"]),
         limits: OutboundLimits::default(),
         owner: CallOwner {
