@@ -1,6 +1,7 @@
 //! The filters and pages of the lists of SIP accounts and of their presence.
 
 use std::collections::HashSet;
+use std::sync::Arc;
 
 use tandem_api_base::ApiError;
 use tandem_api_base::context::Context;
@@ -32,6 +33,48 @@ impl Selection {
             ids: (!names.is_empty()).then(|| named.map(|account| account.id.clone()).collect()),
             search: search.to_lowercase(),
         }
+    }
+
+    /// The selected accounts whose id sorts after this one, by ascending id.
+    pub(crate) fn after_id<'a>(
+        &'a self,
+        accounts: &'a Accounts,
+        id: &'a str,
+    ) -> impl Iterator<Item = &'a Arc<Account>> {
+        self.after(accounts, accounts.after_id(id), id, |account| {
+            account.id.as_str()
+        })
+    }
+
+    /// The selected accounts whose user sorts after this one, by ascending user.
+    pub(crate) fn after_user<'a>(
+        &'a self,
+        accounts: &'a Accounts,
+        user: &'a str,
+    ) -> impl Iterator<Item = &'a Arc<Account>> {
+        self.after(accounts, accounts.after_user(user), user, |account| {
+            &account.spec.user
+        })
+    }
+
+    /// `ahead` has all accounts whose `key` follows `last`. It is only read if the request names no accounts.
+    fn after<'a>(
+        &'a self,
+        accounts: &'a Accounts,
+        ahead: impl Iterator<Item = &'a Arc<Account>>,
+        last: &str,
+        key: fn(&Account) -> &str,
+    ) -> impl Iterator<Item = &'a Arc<Account>> {
+        let mut named: Vec<_> = self
+            .ids
+            .iter()
+            .flatten()
+            .filter_map(|id| accounts.by_id(id.as_str()))
+            .filter(|account| key(account) > last)
+            .collect();
+        named.sort_by(|one, other| key(one).cmp(key(other)));
+        let all = self.ids.is_none().then_some(ahead).into_iter().flatten();
+        all.chain(named).filter(|account| self.contains(account))
     }
 
     /// Whether the request asks for this account.

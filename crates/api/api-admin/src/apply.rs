@@ -13,9 +13,11 @@ use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::signer::SigningKeyGenerator;
-use tandem_api_base::warnings::Warnings;
+use tandem_api_base::warnings::{Warnings, dependent_rules};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
-use tandem_catalog::{Command, Draft, Event, Object, ProjectCatalog, Refusal, check_expected};
+use tandem_catalog::{
+    Command, Draft, Event, Object, ObjectId, Plan, ProjectCatalog, Refusal, check_expected,
+};
 use tandem_control_plane::{ControlPlane, Vault};
 use tandem_dispatch::policy_tests::check_change;
 use tandem_model::Revision;
@@ -29,6 +31,8 @@ use crate::objects::problems::problem;
 
 /// The most warnings in a response.
 const MAX_WARNINGS: usize = 20;
+/// So many objects of a draft get their warnings even if they are unchanged. `tandem doctor` finds the problems of the others.
+const MAX_ALWAYS_CHECKED: usize = 100;
 
 /// The method `Apply`.
 #[derive(Clone)]
@@ -74,7 +78,7 @@ impl DraftService {
             this.planner
                 .plan_draft(&base, message)
                 .map(|(draft, plan)| {
-                    let warnings = this.draft_warnings(&draft, &plan.catalog);
+                    let warnings = this.draft_warnings(&draft, &base, &plan);
                     (draft, plan, warnings)
                 })
         });
@@ -152,12 +156,26 @@ impl DraftService {
     }
 
     /// Each warning once, for the first object that has it.
-    fn draft_warnings(&self, draft: &Draft, after: &ProjectCatalog) -> Vec<wire::Problem> {
+    fn draft_warnings(
+        &self,
+        draft: &Draft,
+        before: &ProjectCatalog,
+        plan: &Plan,
+    ) -> Vec<wire::Problem> {
+        let after = &plan.catalog;
+        let affected: HashSet<_> = dependent_rules(&plan.events, before, after)
+            .iter()
+            .map(|rule| ObjectId::DispatchRule(rule.id.clone()))
+            .chain(plan.events.iter().filter_map(Event::object_id))
+            .collect();
         let mut seen = HashSet::new();
         draft
             .put
             .iter()
             .enumerate()
+            .filter(|(index, object)| {
+                *index < MAX_ALWAYS_CHECKED || affected.contains(&object.id())
+            })
             .flat_map(|(index, object)| repeat(index).zip(self.warnings.about(object, after)))
             .filter(|(_, text)| seen.insert(text.clone()))
             .take(MAX_WARNINGS)

@@ -27,6 +27,7 @@ mod objects;
 mod readers;
 mod records;
 mod regions;
+mod resolver;
 mod route_sets;
 mod trunk_health;
 mod trust_to_wire;

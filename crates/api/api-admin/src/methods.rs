@@ -29,6 +29,7 @@ use crate::numbers::NumberService;
 use crate::records::stores::{Erase, RecentCalls, SavedCalls};
 use crate::records::{ErasureService, StatsService};
 use crate::regions::RegionService;
+use crate::resolver::ResolverService;
 use crate::route_sets::RouteSetService;
 use crate::trunk_health::TrunkHealthService;
 use crate::usage::UsageService;
@@ -52,6 +53,7 @@ pub struct AdminMethods {
     numbers: NumberService,
     projects: ProjectService,
     regions: RegionService,
+    resolver: ResolverService,
     route_sets: RouteSetService,
     stats: StatsService,
     trunk_health: TrunkHealthService,
@@ -100,6 +102,7 @@ impl AdminMethods {
             numbers: NumberService::new(handles),
             projects: ProjectService::new(handles, store.clone()),
             regions: RegionService::new(handles),
+            resolver: ResolverService::new(handles),
             route_sets: RouteSetService::new(handles),
             stats: StatsService::new(handles, store),
             trunk_health: TrunkHealthService::new(handles),
@@ -143,6 +146,7 @@ method_table! {
             { call_id: |request| Some(request.peek::<wire::RemoveStreamRequest>()?.call_id) };
         "Apply" => drafts.apply, Leader MayChangeCatalog { time_limit: Bulk };
         "Export" => export.export, AnyNode Reads;
+        "ResolveName" => resolver.resolve_name, AnyNode Reads;
         "ListNumbers" => numbers.list_numbers, AnyNode Reads;
         "GetCarrierSettings" => carrier.get_carrier_settings, AnyNode Reads;
         "CreateRouteSet" => route_sets.create_route_set, Leader ChangesCatalog;

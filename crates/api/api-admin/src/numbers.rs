@@ -4,14 +4,15 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::projection::SharedProjection;
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_control_plane::ControlPlane;
-use tandem_dispatch::directory::{NumberDirectory, NumberEntry};
+use tandem_dispatch::directory::{NumberDirectory, NumberEntry, NumberIndex};
 use tandem_dispatch::{BuiltInRule, RuleLinks};
 use tandem_model::{
-    AllowedAddress, CallerPattern, DestinationKind, DispatchRule, DispatchRuleSpec, NumberBlock,
-    PhoneNumber, RuleDestination, TrunkId, normalize,
+    AllowedAddress, CallerPattern, DestinationKind, DispatchRule, DispatchRuleSpec, PhoneNumber,
+    RuleDestination, TrunkId, normalize,
 };
 use tandem_wire::admin as wire;
 
@@ -32,12 +33,14 @@ const MAX_SHOWN_VALUES: usize = 3;
 #[derive(Clone)]
 pub(crate) struct NumberService {
     plane: ControlPlane,
+    index: SharedProjection<NumberIndex>,
 }
 
 impl NumberService {
     pub(crate) fn new(handles: &Handles) -> Self {
         Self {
             plane: handles.plane.clone(),
+            index: SharedProjection::default(),
         }
     }
 
@@ -60,32 +63,28 @@ impl NumberService {
         let routing = self.plane.routing();
         let catalog = routing.catalog();
         let customers = self.plane.customers();
-        let directory = NumberDirectory::new(&routing);
-        let paging = paging.at_most(MAX_SORTED_RULES / directory.general_rule_count().max(1));
+        let index = self
+            .index
+            .read(catalog, NumberIndex::update, NumberIndex::clone);
+        let directory = NumberDirectory::new(&routing, &index);
+        let paging = paging.at_most(MAX_SORTED_RULES / index.general_rule_count().max(1));
         let search = normalize(&request.search);
+        let first = paging.after().map_or("", |[last, _]| last);
         let items = directory
-            .numbers()
-            .filter(|number| {
-                paging
-                    .after()
-                    .is_none_or(|[last, _]| *number >= last.as_str())
-            })
-            .filter(|number| is_found(number, &search))
+            .numbers(&search, &request.trunk_id, first)
             .flat_map(|number| {
                 directory
-                    .trunk_ids(number)
+                    .trunk_ids(&number)
                     .into_iter()
-                    .map(move |trunk| (number, trunk))
+                    .map(move |trunk| ([number.to_string(), trunk.to_owned()], trunk))
             })
             .filter(|(_, trunk)| request.trunk_id.is_empty() || *trunk == request.trunk_id)
-            .map(|(number, trunk)| {
-                let key = [number.to_owned(), trunk.to_owned()];
-                (
-                    key,
-                    item(number, directory.entry(trunk, number), catalog, &customers),
-                )
-            })
-            .filter(|(key, _)| paging.is_ahead(key));
+            .filter(|(key, _)| paging.is_ahead(key))
+            .map(|(key, trunk)| {
+                let [number, _] = &key;
+                let item = item(number, directory.entry(trunk, number), catalog, &customers);
+                (key, item)
+            });
         let page = paging.take(items);
         let message = wire::ListNumbersResponse {
             items: page.items,
@@ -93,11 +92,6 @@ impl NumberService {
         };
         Answer::at(catalog.revision(), message)
     }
-}
-
-fn is_found(number: &str, search: &str) -> bool {
-    number.contains(search.trim_start_matches('+'))
-        || NumberBlock::of(&PhoneNumber::new(number)).is_some_and(|block| block.contains(search))
 }
 
 fn item(

@@ -32,6 +32,7 @@ pub mod methods;
 pub mod missing_nodes;
 pub mod paging;
 pub mod project_name;
+pub mod projection;
 pub mod projects;
 pub mod request;
 pub mod revoked_tokens;

@@ -3,7 +3,8 @@
 //! The numbers are those that trunks and dispatch rules list. The voice URL of a number is that of the rule that lists it, so
 //! setting one changes that rule, or creates it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -11,11 +12,12 @@ use sha2::{Digest as _, Sha256};
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
+use tandem_api_base::projection::SharedProjection;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{ApiError, Code, Handles};
-use tandem_catalog::{Command, ProjectCatalog};
+use tandem_catalog::{Command, Difference, ListedNumbers, Multimap, NamedKind, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{DispatchRule, PhoneNumber, attribute};
+use tandem_model::{DispatchRule, PhoneNumber, attribute, normalize};
 use tandem_wire::livekit as wire;
 
 use crate::form::Form;
@@ -49,11 +51,19 @@ pub(crate) struct Numbers {
     plane: ControlPlane,
     commands: Commands,
     secrets: Secrets,
+    index: SharedProjection<NumberIndex>,
+}
+
+/// The numbers of a catalog, and their sids.
+#[derive(Clone, Default)]
+struct NumberIndex {
+    listed: ListedNumbers,
+    by_sid: Multimap<String, Arc<str>>,
 }
 
 /// A number, and the first rule that lists it.
 struct Number<'a> {
-    number: &'a PhoneNumber,
+    number: PhoneNumber,
     rule: Option<&'a DispatchRule>,
 }
 
@@ -78,6 +88,7 @@ impl Numbers {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
             secrets: handles.secrets.clone(),
+            index: SharedProjection::default(),
         }
     }
 
@@ -94,7 +105,12 @@ impl Numbers {
         let part = form.take_with("PhoneNumber", read_part, "write a number, or a part of one")?;
         let name = form.take("FriendlyName");
         let catalog = self.plane.catalog();
-        let found = numbers(&catalog)
+        let index = self.index.snapshot(&catalog, NumberIndex::update).await?;
+        let first = paging.last_key()?.unwrap_or_default();
+        let pattern = part.as_ref().map_or("", PhoneNumber::as_str);
+        let found = index
+            .candidates(&catalog, pattern, name.as_deref(), &first)
+            .filter_map(|number| index.number(&catalog, &number))
             .filter(|one| part.as_ref().is_none_or(|part| one.contains(part.as_str())))
             .filter(|one| name.as_ref().is_none_or(|name| name == one.friendly_name()));
         paging.cut_sorted(
@@ -111,7 +127,25 @@ impl Numbers {
         sid: &str,
     ) -> Result<NumberResource, ApiError> {
         context.caller.check(Grant::SipRead)?;
-        Ok(find(&self.plane.catalog(), sid)?.to_resource(context))
+        let catalog = self.plane.catalog();
+        Ok(self.find(&catalog, sid).await?.to_resource(context))
+    }
+
+    async fn find<'a>(
+        &self,
+        catalog: &'a Arc<ProjectCatalog>,
+        sid: &str,
+    ) -> Result<Number<'a>, ApiError> {
+        let index = self.index.snapshot(catalog, NumberIndex::update).await?;
+        let mut numbers = index.by_sid.get(sid.to_owned());
+        numbers
+            .find_map(|number| index.number(catalog, number))
+            .ok_or_else(|| {
+                ApiError::new(
+                    Code::NotFound,
+                    "no trunk or rule lists this number: list the numbers for their sids",
+                )
+            })
     }
 
     /// Sets the URLs of a number. An empty URL removes it.
@@ -123,7 +157,7 @@ impl Numbers {
     ) -> Result<NumberResource, ApiError> {
         context.caller.check(Grant::SipAdmin)?;
         let catalog = self.plane.catalog();
-        let Number { number, rule } = find(&catalog, sid)?;
+        let Number { number, rule } = self.find(&catalog, sid).await?;
         let attributes = attributes(form);
         let name = form.take("FriendlyName");
         match rule {
@@ -135,7 +169,7 @@ impl Numbers {
                 return Err(ApiError::new(Code::FailedPrecondition, text));
             }
             Some(rule) => self.update_rule(context, rule, name, attributes).await?,
-            None => self.create_rule(context, number, name, attributes).await?,
+            None => self.create_rule(context, &number, name, attributes).await?,
         }
         self.fetch(context, sid).await
     }
@@ -191,12 +225,6 @@ impl Numbers {
 }
 
 impl Number<'_> {
-    /// A hash, so that a sid needs no table, and stays while the number's trunks and rules change.
-    fn sid(&self) -> String {
-        let hash = format!("{:x}", Sha256::digest(self.number.normalized().as_bytes()));
-        format!("PN{hash:.32}")
-    }
-
     /// The name of its rule, or else the number itself.
     fn friendly_name(&self) -> &str {
         self.rule
@@ -225,7 +253,7 @@ impl Number<'_> {
             let value = self.rule?.spec.attributes.get(name);
             value.map(ToString::to_string)
         };
-        let sid = self.sid();
+        let sid = sid(&self.number.normalized());
         let account = context.caller.key();
         NumberResource {
             uri: format!("{PATH_PREFIX}Accounts/{account}/IncomingPhoneNumbers/{sid}.json"),
@@ -242,30 +270,66 @@ impl Number<'_> {
     }
 }
 
-/// Each number once, in the order of their digits.
-fn numbers(catalog: &ProjectCatalog) -> impl Iterator<Item = Number<'_>> {
-    let of_rules = catalog.dispatch_rules().flat_map(|rule| {
-        let numbers = rule.spec.scope.numbers.iter();
-        numbers.map(move |number| (number, Some(&**rule)))
-    });
-    let mut all = BTreeMap::new();
-    for (number, rule) in of_rules.chain(catalog.trunk_numbers().map(|number| (number, None))) {
-        all.entry(number.normalized())
-            .or_insert(Number { number, rule });
+impl NumberIndex {
+    fn update(&mut self, difference: &Difference<'_>) {
+        for number in self.listed.update(difference) {
+            if self.listed.set().contains(&number) {
+                self.by_sid.insert(sid(&number), number);
+            } else {
+                self.by_sid.remove(sid(&number), number);
+            }
+        }
     }
-    // Blocks and ranges stand for many numbers.
-    all.into_values()
-        .filter(|one| one.number.check().is_ok() && !one.number.as_str().contains('*'))
+
+    /// Normalised numbers in ascending order, which include those from `first` on that have the pattern and the name.
+    fn candidates<'a>(
+        &'a self,
+        catalog: &ProjectCatalog,
+        pattern: &'a str,
+        name: Option<&str>,
+        first: &'a str,
+    ) -> Box<dyn Iterator<Item = String> + 'a> {
+        if let Some(name) = name {
+            // A number without a named rule is its own name.
+            let mut numbers = BTreeSet::from([normalize(name).into_owned()]);
+            for rule in catalog.named(NamedKind::DispatchRule, name) {
+                numbers.extend(
+                    rule.numbers()
+                        .iter()
+                        .map(|one| one.normalized().into_owned()),
+                );
+            }
+            return Box::new(numbers.into_iter());
+        }
+        let digits = pattern.split('*').next().unwrap_or_default();
+        let found = if digits.starts_with('+') {
+            self.listed.set().starting_with(digits, first)
+        } else {
+            self.listed.set().containing(digits, first)
+        };
+        Box::new(found.map(str::to_owned))
+    }
+
+    /// `None` for an unlisted number, and for blocks and ranges, which stand for many.
+    fn number<'a>(&self, catalog: &'a ProjectCatalog, normalized: &str) -> Option<Number<'a>> {
+        let found = match self.listed.first_rule(normalized) {
+            Some((id, number)) => Number {
+                number,
+                rule: catalog.dispatch_rule(id).map(Arc::as_ref),
+            },
+            None => Number {
+                number: self.listed.spelling(normalized)?,
+                rule: None,
+            },
+        };
+        Some(found).filter(|one| one.number.check().is_ok() && !normalized.contains('*'))
+    }
 }
 
-fn find<'a>(catalog: &'a ProjectCatalog, sid: &str) -> Result<Number<'a>, ApiError> {
-    let found = numbers(catalog).find(|one| one.sid() == sid);
-    found.ok_or_else(|| {
-        ApiError::new(
-            Code::NotFound,
-            "no trunk or rule lists this number: list the numbers for their sids",
-        )
-    })
+/// A hash of a normalised number, so that a sid stays while the number's trunks and rules change.
+fn sid(number: &str) -> String {
+    let hash = format!("{:x}", Sha256::digest(number.as_bytes()));
+    format!("PN{hash:.32}")
 }
 
 /// The changes of the rule's attributes. An empty value removes one.

@@ -13,6 +13,9 @@ use crate::path::PATH_PREFIX;
 
 /// The query parameters that every list accepts.
 pub(crate) const PAGE_PARAMETERS: [&str; 3] = ["PageSize", "Page", "PageToken"];
+/// The warning for a search that has reached the bound on its work. Some libraries take an empty page for the last one.
+pub(crate) const SHORT_PAGE: &str =
+    "partial answer: the search has stopped before this page was full: follow next_page_uri";
 const DEFAULT_PAGE_SIZE: usize = 50;
 /// A greater `PageSize` counts as this one.
 const MAX_PAGE_SIZE: usize = 1_000;
@@ -96,7 +99,12 @@ impl Paging {
         )
     }
 
-    /// Cuts this page from a whole list, whose items have unique keys in ascending order.
+    /// The key after which a list for [`Self::cut_sorted`] continues.
+    pub(crate) fn last_key(&self) -> Result<Option<String>, ApiError> {
+        self.position(|token| read_token("PageToken", token).ok()?)
+    }
+
+    /// Cuts this page from items with unique keys in ascending order. Those before [`Self::last_key`] may be missing.
     pub(crate) fn cut_sorted<T, Shown: Serialize>(
         &self,
         name: &str,
@@ -104,8 +112,7 @@ impl Paging {
         key: impl Fn(&T) -> String,
         show: impl Fn(&T) -> Shown,
     ) -> Result<Value, ApiError> {
-        let after: Option<String> =
-            self.position(|token| read_token("PageToken", token).ok()?)?;
+        let after = self.last_key()?;
         let ahead =
             items.skip_while(|item| after.as_ref().is_some_and(|after| key(item) <= *after));
         Ok(self.cut(name, ahead, |item| write_token(&key(item)), show))

@@ -106,15 +106,26 @@ impl Paging {
         items: impl Iterator<Item = T>,
         show: impl Fn(T) -> Shown,
     ) -> Page<Shown> {
+        self.select_of(None, items, show)
+    }
+
+    /// Like [`Self::select`]. If the number of items is `known`, those after this page are not read.
+    pub(super) fn select_of<T, Shown>(
+        self,
+        known: Option<usize>,
+        items: impl Iterator<Item = T>,
+        show: impl Fn(T) -> Shown,
+    ) -> Page<Shown> {
         let first = (self.page - 1).saturating_mul(self.per_page);
         let mut total = 0;
         let mut data = Vec::new();
-        for item in items {
+        for item in items.take(known.map_or(usize::MAX, |_| self.end())) {
             if (first..self.end()).contains(&total) {
                 data.push(show(item));
             }
             total += 1;
         }
+        let total = known.unwrap_or(total);
         let info = PageInfo {
             current_page: self.page,
             per_page: self.per_page,

@@ -3,39 +3,31 @@
 //! The matcher answers for one call, and its index has only hashes, so it cannot list the rules for all callers and PINs.
 //! The directory sorts the catalog's rules in the matcher's order. `tests/dispatch/naive.rs` checks that both agree.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+mod index;
+
+use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
-use tandem_catalog::ProjectCatalog;
-use tandem_model::{
-    ACCOUNTS_TRUNK, DispatchRule, InboundTrunk, NumberBlock, PhoneNumber, StemForm, TrunkId,
-};
+use tandem_catalog::{ObjectId, ProjectCatalog};
+use tandem_model::{ACCOUNTS_TRUNK, DispatchRule, InboundTrunk, NumberBlock, PhoneNumber, TrunkId};
 
+pub use self::index::{ANY_NUMBER, NumberIndex};
+use self::index::{Owner, spelling};
 use crate::candidate::precedence;
 use crate::formats::NormalizedNumbers;
-use crate::options::takes_calls;
 use crate::{BuiltInRule, CallsWithoutTrunk, Matcher, Refusal, Routing};
 
-/// Stands for all numbers that have no entry of their own.
-pub const ANY_NUMBER: &str = "*";
 /// A source that only a trunk for all sources admits.
 const UNLISTED_SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
+/// For a trunk with at least one in so many numbers, reading the index in order is faster than sorting the trunk's own.
+const LARGE_TRUNK_SHARE: usize = 8;
 
-/// Rules by the called number that they list, or under [`ANY_NUMBER`].
-type RulesByNumber<'a> = HashMap<String, Vec<&'a DispatchRule>>;
-
-/// The numbers of one catalog. Making it takes time in proportion to the catalog.
+/// The numbers of one catalog.
 pub struct NumberDirectory<'a> {
     catalog: &'a ProjectCatalog,
     matcher: &'a Matcher,
-    /// Each number and block that the project names, with the trunks that list it in that form.
-    numbers: BTreeMap<String, Vec<&'a InboundTrunk>>,
-    /// The trunks with blocks, by the keys of their stems.
-    blocks: HashMap<String, Vec<&'a InboundTrunk>>,
-    stem_forms: BTreeSet<StemForm>,
-    /// By the id of a trunk. The empty id has the rules for all trunks.
-    rules: HashMap<&'a str, RulesByNumber<'a>>,
+    index: &'a NumberIndex,
 }
 
 /// The calls to one number through one trunk.
@@ -49,87 +41,60 @@ pub struct NumberEntry<'a> {
 }
 
 impl<'a> NumberDirectory<'a> {
-    /// Collects the numbers of own and lent trunks, of rules and of accounts, and the reserved ones.
+    /// `index` must have followed the catalog of `routing`.
     #[must_use]
-    pub fn new(routing: &'a Routing) -> Self {
-        let catalog = routing.catalog();
-        let mut directory = Self {
-            catalog,
+    pub fn new(routing: &'a Routing, index: &'a NumberIndex) -> Self {
+        Self {
+            catalog: routing.catalog(),
             matcher: routing.matcher(),
-            numbers: BTreeMap::new(),
-            blocks: HashMap::new(),
-            stem_forms: BTreeSet::new(),
-            rules: HashMap::new(),
-        };
-        for trunk in catalog
-            .inbound_trunks()
-            .chain(catalog.lent_inbound_trunks())
-        {
-            directory.add_trunk(trunk);
-        }
-        for rule in catalog.dispatch_rules().filter(|rule| takes_calls(rule)) {
-            directory.add_rule(rule);
-        }
-        let reserved = catalog
-            .project()
-            .into_iter()
-            .flat_map(|project| &project.spec.numbers);
-        let of_accounts = catalog
-            .accounts()
-            .iter()
-            .filter_map(|account| account.spec.number.as_ref());
-        for number in reserved.chain(of_accounts) {
-            directory.numbers.entry(spelling(number)).or_default();
-        }
-        directory
-    }
-
-    fn add_trunk(&mut self, trunk: &'a InboundTrunk) {
-        let spec = &trunk.spec;
-        if spec.options.as_ref().is_some_and(|options| options.is_idle) {
-            return;
-        }
-        for number in spellings(&spec.numbers) {
-            self.numbers.entry(number).or_default().push(trunk);
-        }
-        for block in spec.numbers.iter().filter_map(NumberBlock::of) {
-            for stem in block.stems() {
-                self.stem_forms.insert(stem.form());
-                self.blocks.entry(stem.key()).or_default().push(trunk);
-            }
+            index,
         }
     }
 
-    fn add_rule(&mut self, rule: &'a DispatchRule) {
-        let scope = &rule.spec.scope;
-        let trunks: BTreeSet<_> = scope
-            .trunk_ids
-            .iter()
-            .map(TrunkId::as_str)
-            .chain(scope.trunk_ids.is_empty().then_some(""))
-            .collect();
-        for number in spellings(&scope.numbers) {
-            for &trunk in &trunks {
-                let rules = self.rules.entry(trunk).or_default();
-                rules.entry(number.clone()).or_default().push(rule);
-            }
-            self.numbers.entry(number).or_default();
-        }
-    }
-
-    /// Normalised numbers, blocks as they were written, and [`ANY_NUMBER`], in ascending order.
-    pub fn numbers(&self) -> impl Iterator<Item = &str> {
-        self.numbers.keys().map(String::as_str)
-    }
-
-    /// The most rules for any number that one trunk has. The time for each entry grows with them.
+    /// Normalised numbers, blocks as they were written, and [`ANY_NUMBER`], in ascending order from `first` on.
+    ///
+    /// `search` is a normalised number or a part of one. It selects the numbers with its digits, and the blocks that have it.
+    /// With a `trunk_id`, numbers for which [`Self::trunk_ids`] lacks that trunk may be left out. Empty texts select all.
     #[must_use]
-    pub fn general_rule_count(&self) -> usize {
-        self.rules
-            .keys()
-            .map(|trunk| self.listing(trunk, ANY_NUMBER).len())
-            .max()
-            .unwrap_or(0)
+    pub fn numbers(
+        &self,
+        search: &'a str,
+        trunk_id: &str,
+        first: &'a str,
+    ) -> Box<dyn Iterator<Item = Arc<str>> + 'a> {
+        if search.is_empty()
+            && let Some(mut few) = self.few_numbers(trunk_id, first)
+        {
+            return Box::new(few.split_off(first).into_iter());
+        }
+        Box::new(self.index.numbers.found_by(search, first).map(Arc::from))
+    }
+
+    /// Includes the numbers from `first` on that have an entry for a trunk; `None` if these may be a large share of all.
+    fn few_numbers(&self, trunk_id: &str, first: &str) -> Option<BTreeSet<Arc<str>>> {
+        let max = self.index.numbers.count() / LARGE_TRUNK_SHARE;
+        let few: Vec<_> = if trunk_id == ACCOUNTS_TRUNK {
+            let keys = self.index.rules.keys_from((trunk_id.into(), first.into()));
+            keys.take_while(|(trunk, _)| &**trunk == trunk_id)
+                .map(|(_, number)| Arc::clone(number))
+                .take(max + 1)
+                .collect()
+        } else {
+            let id = TrunkId::try_new(trunk_id).ok()?;
+            let Some(trunk) = self.catalog.inbound_trunk(&id) else {
+                return Some(BTreeSet::new());
+            };
+            let listed = Some(&trunk.spec.numbers).filter(|all| (1..=max).contains(&all.len()))?;
+            let in_blocks = listed
+                .iter()
+                .filter_map(NumberBlock::of)
+                .flat_map(|block| block.stems().to_vec())
+                .map(|stem| format!("+{}", stem.digits()))
+                .flat_map(|prefix| self.index.numbers.starting_with(&prefix, first));
+            let all = listed.iter().map(spelling).chain(in_blocks.map(Arc::from));
+            all.take(max + 1).collect()
+        };
+        (few.len() <= max).then(|| few.into_iter().collect())
     }
 
     /// The trunks that have an entry for one of [`Self::numbers`]; see [`NumberEntry::trunk_id`].
@@ -139,7 +104,7 @@ impl<'a> NumberDirectory<'a> {
             .trunks_of(number)
             .map(|trunk| trunk.id.as_str())
             .collect();
-        if !self.listing(ACCOUNTS_TRUNK, number).is_empty() {
+        if self.has_rule(ACCOUNTS_TRUNK, number) {
             trunks.insert(ACCOUNTS_TRUNK);
         }
         if trunks.is_empty() && self.expects_calls(number) {
@@ -150,27 +115,38 @@ impl<'a> NumberDirectory<'a> {
 
     /// The trunks that list a number, those with a block that has it, and those for any number.
     fn trunks_of(&self, number: &str) -> impl Iterator<Item = &'a InboundTrunk> {
-        let in_blocks = self
-            .stem_forms
-            .iter()
-            .filter_map(move |form| self.blocks.get(&form.key_of(number)?));
-        let listing = self.numbers.get(number).into_iter().flatten();
-        let is_listed = listing.clone().next().is_some();
+        let is_listed = self.trunks_listing(number).next().is_some();
         // The entry of a wider trunk already says where a number goes that is only named by another trunk.
-        let wider = in_blocks
-            .chain(self.numbers.get(ANY_NUMBER))
-            .flatten()
+        let wider = self
+            .index
+            .numbers
+            .blocks_with(number)
+            .into_iter()
+            .chain([ANY_NUMBER])
+            .flat_map(|entry| self.trunks_listing(entry))
             .filter(move |trunk| !is_listed || self.has_own_rule(trunk.id.as_str(), number));
-        listing
+        self.trunks_listing(number)
             .chain(wider)
-            .copied()
             .filter(move |trunk| self.gets_calls(trunk, number))
     }
 
+    /// The trunks that list a number or block in exactly this form.
+    fn trunks_listing(&self, entry: &str) -> impl Iterator<Item = &'a InboundTrunk> + use<'a> {
+        let catalog = self.catalog;
+        self.index.numbers.owners(entry).map_while(move |owner| {
+            let Owner::Object(ObjectId::InboundTrunk(id)) = owner else {
+                return None;
+            };
+            catalog.inbound_trunk(id).map(Arc::as_ref)
+        })
+    }
+
     fn has_own_rule(&self, trunk: &str, number: &str) -> bool {
-        !self.listing(trunk, number).is_empty()
-            || !self.listing("", number).is_empty()
-            || self.has_account(number)
+        self.has_rule(trunk, number) || self.has_rule("", number) || self.has_account(number)
+    }
+
+    fn has_rule(&self, trunk: &str, number: &str) -> bool {
+        self.listing(trunk, number).next().is_some()
     }
 
     fn has_account(&self, number: &str) -> bool {
@@ -215,7 +191,7 @@ impl<'a> NumberDirectory<'a> {
     /// Whether a number that no trunk accepts deserves an entry. The extensions of phones need no trunk.
     fn expects_calls(&self, number: &str) -> bool {
         if number == ANY_NUMBER {
-            return self.admits_without_trunk() && !self.listing("", number).is_empty();
+            return self.admits_without_trunk() && self.has_rule("", number);
         }
         !(self.has_account(number) && PhoneNumber::new(number).is_extension())
     }
@@ -247,25 +223,31 @@ impl<'a> NumberDirectory<'a> {
 
     /// All rules for a trunk and a number, best first.
     fn candidates(&self, trunk: &str, number: &str) -> Vec<&'a DispatchRule> {
-        let mut rules = [
+        let mut rules: Vec<_> = [
             self.listing(trunk, number),
             self.listing(trunk, ANY_NUMBER),
             self.listing("", number),
             self.listing("", ANY_NUMBER),
         ]
-        .concat();
+        .into_iter()
+        .flatten()
+        .collect();
         rules.sort_by(|one, other| precedence(one, other));
         rules.dedup_by(|one, other| one.id == other.id);
         rules
     }
 
     /// The rules that list exactly this trunk and this number.
-    fn listing(&self, trunk: &str, number: &str) -> &[&'a DispatchRule] {
-        self.rules
-            .get(trunk)
-            .and_then(|rules| rules.get(number))
-            .map(Vec::as_slice)
-            .unwrap_or_default()
+    fn listing(
+        &self,
+        trunk: &str,
+        number: &str,
+    ) -> impl Iterator<Item = &'a DispatchRule> + use<'a> {
+        let catalog = self.catalog;
+        self.index
+            .rules
+            .get((trunk.into(), number.into()))
+            .filter_map(move |id| catalog.dispatch_rule(id).map(Arc::as_ref))
     }
 }
 
@@ -307,19 +289,4 @@ fn last_refusal(rules: &[&DispatchRule], has_trunk: bool) -> Option<Refusal> {
         None if has_trunk => Refusal::NoRule,
         None => Refusal::NoTrunk,
     })
-}
-
-fn spellings(numbers: &[PhoneNumber]) -> BTreeSet<String> {
-    numbers
-        .iter()
-        .map(spelling)
-        .chain(numbers.is_empty().then(|| ANY_NUMBER.to_owned()))
-        .collect()
-}
-
-fn spelling(number: &PhoneNumber) -> String {
-    match NumberBlock::of(number) {
-        Some(_) => number.as_str().to_owned(),
-        None => number.normalized().into_owned(),
-    }
 }

@@ -7,15 +7,18 @@ use std::marker::PhantomData;
 use std::ops::Bound;
 use std::sync::Arc;
 
-use imbl::OrdSet;
+use imbl::{OrdMap, OrdSet};
 use tandem_model::{Account, AccountId, PhoneNumber, normalize};
+
+use crate::change::changed_keys;
 
 /// All accounts, indexed by id, user and number. Cloning it is cheap: clones share structure.
 ///
 /// An index entry is one pointer, and reads its key from the account. Maps would store each key a second time.
 #[derive(Clone, Default, Debug)]
 pub struct Accounts {
-    by_id: OrdSet<Entry<Id>>,
+    /// The values are those of the keys. Without them, a comparison of two maps would not notice an update.
+    by_id: OrdMap<Entry<Id>, Arc<Account>>,
     by_user: OrdSet<Entry<User>>,
     by_number: OrdSet<Entry<Number>>,
 }
@@ -24,7 +27,7 @@ impl Accounts {
     /// The account of this id.
     #[must_use]
     pub fn by_id(&self, id: &str) -> Option<&Arc<Account>> {
-        self.by_id.get(id).map(Entry::account)
+        self.by_id.get(id)
     }
 
     /// The account of exactly this user, without URI escapes.
@@ -68,13 +71,15 @@ impl Accounts {
 
     /// All accounts by ascending id.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Arc<Account>> {
-        self.by_id.iter().map(Entry::account)
+        self.by_id.values()
     }
 
     /// The accounts whose id sorts after this one, by ascending id.
     pub fn after_id<'a>(&'a self, id: &str) -> impl Iterator<Item = &'a Arc<Account>> + use<'a> {
         let range = (Bound::Excluded(id), Bound::Unbounded);
-        self.by_id.range::<_, str>(range).map(Entry::account)
+        self.by_id
+            .range::<_, str>(range)
+            .map(|(_, account)| account)
     }
 
     /// The accounts whose user sorts after this one, by ascending user.
@@ -84,6 +89,14 @@ impl Accounts {
     ) -> impl Iterator<Item = &'a Arc<Account>> + use<'a> {
         let range = (Bound::Excluded(user), Bound::Unbounded);
         self.by_user.range::<_, str>(range).map(Entry::account)
+    }
+
+    /// The ids of the accounts that differ in `other`.
+    pub(crate) fn changed_ids<'a>(
+        &'a self,
+        other: &'a Self,
+    ) -> impl Iterator<Item = &'a AccountId> {
+        changed_keys(&self.by_id, &other.by_id).map(|entry| &entry.0.id)
     }
 
     /// The number of accounts.
@@ -102,7 +115,7 @@ impl Accounts {
     pub fn insert(&mut self, account: &Arc<Account>) {
         // The old user and number may differ from the new ones, and must leave their indexes.
         self.remove(&account.id);
-        self.by_id.insert(Entry::new(account));
+        self.by_id.insert(Entry::new(account), Arc::clone(account));
         self.by_user.insert(Entry::new(account));
         if account.spec.number.is_some() {
             self.by_number.insert(Entry::new(account));
@@ -111,7 +124,7 @@ impl Accounts {
 
     /// Removes an account, if it exists.
     pub fn remove(&mut self, id: &AccountId) {
-        if let Some(Entry(account, _)) = self.by_id.remove(id.as_str()) {
+        if let Some(account) = self.by_id.remove(id.as_str()) {
             release(&mut self.by_user, &account);
             release(&mut self.by_number, &account);
         }

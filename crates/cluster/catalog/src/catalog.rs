@@ -3,13 +3,15 @@
 //! An *envelope* has the events of one change, and applying it advances the *revision* by one. To *fold* an event is to
 //! apply it to the maps and to their indexes.
 //!
-//! Two kinds of index are kept: from phone numbers to objects, and from claims to objects. A *claim* is one combination
+//! Indexes lead to objects from phone numbers, from names and references, and from claims. A *claim* is one combination
 //! of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule matches. Two trunks, or two rules,
 //! conflict if they share a claim.
 
 pub(crate) mod cluster;
 mod lending;
 mod limits;
+pub(crate) mod lookup;
+pub(crate) mod names;
 pub(crate) mod projects;
 pub(crate) mod secrets;
 pub(crate) mod targets;
@@ -26,8 +28,10 @@ use tandem_model::{
     RouteSet, Timestamp, TrunkId, Webhook, WebhookId, WebhookKey, international_prefix,
 };
 
-use self::targets::RuleNames;
+use self::targets::TargetIndex;
+use crate::change::changed_keys;
 use crate::claims::{Claim, ClaimIndex, Scope};
+use crate::hash_index::HashIndex;
 use crate::lent::LentCarriers;
 use crate::number_owners::{NumberOwners, Pattern};
 use crate::numbers::{NumberIndex, contains_number};
@@ -60,7 +64,9 @@ pub struct ProjectCatalog {
     outbound_numbers: NumberIndex<TrunkId>,
     registered_users: NumberIndex<TrunkId>,
     rule_numbers: NumberIndex<DispatchRuleId>,
-    rule_names: RuleNames,
+    rule_targets: TargetIndex,
+    /// The keys are those of [`lookup`].
+    lookup: HashIndex<ObjectId>,
     /// The number of rules that forward to the dialled number.
     dial_out_rules: usize,
     /// The operator's trunks and route sets that the project may use. They are not among its objects.
@@ -253,12 +259,16 @@ impl ProjectCatalog {
     }
 
     /// Inbound trunks by ascending id.
-    pub fn inbound_trunks(&self) -> impl DoubleEndedIterator<Item = &Arc<InboundTrunk>> {
+    pub fn inbound_trunks(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = &Arc<InboundTrunk>> + ExactSizeIterator {
         self.inbound_trunks.values()
     }
 
     /// Outbound trunks by ascending id.
-    pub fn outbound_trunks(&self) -> impl DoubleEndedIterator<Item = &Arc<OutboundTrunk>> {
+    pub fn outbound_trunks(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = &Arc<OutboundTrunk>> + ExactSizeIterator {
         self.outbound_trunks.values()
     }
 
@@ -289,7 +299,9 @@ impl ProjectCatalog {
     }
 
     /// Dispatch rules by ascending id.
-    pub fn dispatch_rules(&self) -> impl DoubleEndedIterator<Item = &Arc<DispatchRule>> {
+    pub fn dispatch_rules(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = &Arc<DispatchRule>> + ExactSizeIterator {
         self.dispatch_rules.values()
     }
 
@@ -427,6 +439,32 @@ impl ProjectCatalog {
         rules.chain(trunks).collect()
     }
 
+    /// The own objects that differ in `other`. The time is that of [`Self::inbound_changes_to`].
+    pub(crate) fn changes_to(&self, other: &Self) -> Vec<Change> {
+        let inbound = changed_keys(&self.inbound_trunks, &other.inbound_trunks).cloned();
+        let outbound = changed_keys(&self.outbound_trunks, &other.outbound_trunks).cloned();
+        let sets = changed_keys(&self.route_sets, &other.route_sets).cloned();
+        let rules = changed_keys(&self.dispatch_rules, &other.dispatch_rules).cloned();
+        let routes = changed_keys(&self.country_routes, &other.country_routes).copied();
+        let webhooks = changed_keys(&self.webhooks, &other.webhooks).cloned();
+        let accounts = self.accounts.changed_ids(&other.accounts).cloned();
+        inbound
+            .map(ObjectId::InboundTrunk)
+            .chain(outbound.map(ObjectId::OutboundTrunk))
+            .chain(sets.map(ObjectId::RouteSet))
+            .chain(rules.map(ObjectId::DispatchRule))
+            .chain(routes.map(ObjectId::CountryRoute))
+            .chain(webhooks.map(ObjectId::Webhook))
+            .chain(accounts.map(ObjectId::Account))
+            .filter_map(|id| Change::new(self.own_object(&id), other.own_object(&id)))
+            .collect()
+    }
+
+    /// Whether the project's settings and its lent carriers are certainly the same in `other`.
+    pub(crate) fn has_same_project(&self, other: &Self) -> bool {
+        self.project == other.project && Arc::ptr_eq(&self.lent, &other.lent)
+    }
+
     /// The international prefix of a trunk of either direction; empty for a missing trunk.
     pub(crate) fn trunk_prefix(&self, id: &TrunkId) -> &str {
         let inbound = self.inbound_trunk(id).map(|trunk| &trunk.spec.options);
@@ -483,6 +521,7 @@ impl ProjectCatalog {
 
     fn fold(&mut self, event: &Event) {
         self.count_rule_work(event);
+        self.update_lookup(event);
         match event {
             Event::InboundTrunkCreated(trunk) | Event::InboundTrunkUpdated(trunk) => {
                 self.fold_inbound_trunk(&trunk.id, Some(trunk));
@@ -570,22 +609,10 @@ impl ProjectCatalog {
         self.dial_out_rules =
             self.dial_out_rules + usize::from(dials_out) - usize::from(dialled_out);
         self.rule_claims.replace(id, before, now);
-        self.rule_names
+        self.rule_targets
             .replace(before.map(Arc::as_ref), now.map(Arc::as_ref));
         let [old, new] =
             [before, now].map(|rule| rule.map_or(&[][..], |rule| &rule.spec.scope.numbers));
         self.rule_numbers.replace(id, old, new);
     }
-}
-
-/// Skips the parts that the maps share.
-fn changed_keys<'a, K: Ord, V: PartialEq>(
-    one: &'a OrdMap<K, V>,
-    other: &'a OrdMap<K, V>,
-) -> impl Iterator<Item = &'a K> {
-    one.diff(other).map(|item| match item {
-        DiffItem::Add(key, _)
-        | DiffItem::Remove(key, _)
-        | DiffItem::Update { new: (key, _), .. } => key,
-    })
 }

@@ -1,3 +1,6 @@
+use imbl::OrdMap;
+use imbl::ordmap::DiffItem;
+
 use crate::{Event, Object, ObjectId};
 
 /// Two states of one object.
@@ -28,4 +31,16 @@ impl Change {
             (_, None) => Event::deleted(self.id.clone()),
         }
     }
+}
+
+/// The keys whose values differ. Skips the parts that the maps share.
+pub(crate) fn changed_keys<'a, K: Ord, V: PartialEq>(
+    one: &'a OrdMap<K, V>,
+    other: &'a OrdMap<K, V>,
+) -> impl Iterator<Item = &'a K> {
+    one.diff(other).map(|item| match item {
+        DiffItem::Add(key, _)
+        | DiffItem::Remove(key, _)
+        | DiffItem::Update { new: (key, _), .. } => key,
+    })
 }

@@ -1,4 +1,4 @@
-//! The storage of the indexes of numbers and of claims.
+//! The storage of the indexes of numbers, names and claims.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 

@@ -58,9 +58,11 @@ fn check_unused(
     id: &TrunkId,
     change: &str,
 ) -> Result<(), Refusal> {
-    let user = cluster
-        .of_project(project)
-        .and_then(|catalog| catalog.objects().find(|object| refers_to(object, id)));
+    let user = cluster.of_project(project).and_then(|catalog| {
+        catalog
+            .users_of(id.as_str())
+            .find(|object| refers_to(object, id))
+    });
     let Some(user) = user else {
         return Ok(());
     };

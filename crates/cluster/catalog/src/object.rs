@@ -1,13 +1,15 @@
 //! One type for all settings that have an id and can be exported, applied from a file and rolled back: the *objects* of
 //! the catalog.
 
+use std::borrow::Cow;
+use std::collections::HashSet;
 use std::fmt;
 use std::sync::Arc;
 
 use tandem_model::{
-    Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk,
-    OutboundTrunk, RouteSet, Stamps, Timestamp, TrunkId, TrunkOptions, Webhook, WebhookId,
-    attribute,
+    Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, Fallback,
+    InboundTrunk, OutboundTrunk, PhoneNumber, RouteSet, Stamps, Timestamp, TrunkId, TrunkOptions,
+    Webhook, WebhookId, attribute,
 };
 
 /// An object of the catalog, of any kind. Clones share the settings.
@@ -74,6 +76,35 @@ impl Object {
             Self::Account(account) => &account.spec.user,
             Self::CountryRoute(_) | Self::Webhook(_) => "",
         }
+    }
+
+    /// The text by which commands and files know the object: its [name](Self::name), or a webhook's URL without tokens.
+    #[must_use]
+    pub fn label(&self) -> Cow<'_, str> {
+        if let Self::Webhook(webhook) = self {
+            return webhook.spec.url.without_tokens().as_str().to_owned().into();
+        }
+        self.name().into()
+    }
+
+    /// The list of numbers of a trunk or rule; empty for other kinds.
+    #[must_use]
+    pub fn numbers(&self) -> &[PhoneNumber] {
+        match self {
+            Self::InboundTrunk(trunk) => &trunk.spec.numbers,
+            Self::OutboundTrunk(trunk) => &trunk.spec.numbers,
+            Self::DispatchRule(rule) => &rule.spec.scope.numbers,
+            Self::RouteSet(_) | Self::CountryRoute(_) | Self::Webhook(_) | Self::Account(_) => &[],
+        }
+    }
+
+    /// `None` for other kinds of objects.
+    #[must_use]
+    pub fn into_rule(self) -> Option<Arc<DispatchRule>> {
+        let Self::DispatchRule(rule) = self else {
+            return None;
+        };
+        Some(rule)
     }
 
     /// `None` for other kinds of objects.
@@ -187,6 +218,25 @@ impl fmt::Display for ObjectId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "{} {}", self.kind(), self.as_str())
     }
+}
+
+/// The ids, users or numbers by which a rule names accounts. Each occurs once, although several exits may have it.
+pub fn rung_accounts(rule: &DispatchRule) -> impl Iterator<Item = &str> {
+    let of_targets = rule.spec.exits().filter_map(|(_, target)| {
+        let Fallback::Account(name) = target else {
+            return None;
+        };
+        Some(name)
+    });
+    let mut seen = HashSet::new();
+    rule.spec
+        .attributes
+        .ring_policy()
+        .into_iter()
+        .flat_map(|policy| &policy.accounts)
+        .chain(of_targets)
+        .map(|name| &**name)
+        .filter(move |name| seen.insert(*name))
 }
 
 fn refer_trunk(options: Option<&TrunkOptions>) -> Option<&TrunkId> {

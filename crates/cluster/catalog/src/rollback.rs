@@ -4,7 +4,7 @@
 //! list of objects to store and to delete, which is planned like that of `tandem apply`. Further checks then protect
 //! the trunks and numbers that other objects use.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use tandem_model::{PhoneNumber, RuleDirection, Timestamp, TrunkId};
 
@@ -168,11 +168,8 @@ fn check_trunks(after: &ProjectCatalog, draft: &Draft) -> Result<(), Refusal> {
         | ObjectId::Webhook(_)
         | ObjectId::Account(_) => None,
     };
-    let deleted: HashSet<_> = draft.delete.iter().filter_map(trunk).collect();
-    if deleted.is_empty() {
-        return Ok(());
-    }
-    for user in after.objects() {
+    let deleted: BTreeSet<_> = draft.delete.iter().filter_map(trunk).collect();
+    for user in deleted.iter().flat_map(|id| after.users_of(id.as_str())) {
         if let Some(trunk) = used_trunks(&user)
             .iter()
             .chain(policy_trunks(&user))

@@ -120,9 +120,8 @@ impl AccountService {
             let writer = this.secrets.writer_for(&context);
             let accounts = catalog.accounts();
             let selection = Selection::new(accounts, &request.account_ids, &request.search);
-            let items = accounts
-                .after_id(paging.after())
-                .filter(|account| selection.contains(account))
+            let items = selection
+                .after_id(accounts, paging.after())
                 .map(|account| writer.account(account));
             let (page, next_page) = paging.take(items, |info| &info.sip_account_id);
             let response = wire::ListSipAccountResponse {

@@ -39,9 +39,7 @@ impl AccountService {
             let catalog = this.plane.catalog();
             let accounts = catalog.accounts();
             let selection = Selection::new(accounts, &request.account_ids, &request.search);
-            let mut selected = accounts
-                .after_user(paging.after())
-                .filter(|account| selection.contains(account));
+            let mut selected = selection.after_user(accounts, paging.after());
             let mut outcome = Ok(());
             // Chunk by chunk, so that a page asks other nodes for few more accounts than it shows.
             let chunks = std::iter::from_fn(|| {

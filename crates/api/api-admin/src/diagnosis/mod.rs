@@ -13,7 +13,7 @@ use tandem_api_base::warnings::{KnownWorkers, Warnings, project_option};
 use tandem_api_base::{Answer, ApiError, Handles, Outcome};
 use tandem_catalog::{ClusterCatalog, Object, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ApiKeyId, InboundTrunkSpec, ProjectId, ProjectScope, Role};
+use tandem_model::{ApiKeyId, ProjectId, ProjectScope, Role, TrunkId};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_wire::admin::{DiagnoseRequest, DiagnoseResponse, Finding};
 
@@ -23,8 +23,6 @@ use self::destinations::RestrictedTrunks;
 const MAX_FINDINGS: usize = 20;
 /// After this many findings, the remaining projects are only counted.
 const MAX_TOTAL_FINDINGS: usize = 2_000;
-/// No carrier has a wider network.
-const MIN_PREFIX_LEN: u8 = 7;
 
 type Describe = Box<dyn Fn() -> DiagnoseResponse + Send + Sync>;
 
@@ -142,10 +140,11 @@ impl DiagnosisService {
         let of_project = catalog
             .project()
             .and_then(|project| self.warnings.about_project(project));
-        findings("trunks", open_trunks(catalog))
+        let survey = self.warnings.survey(catalog, MAX_FINDINGS);
+        findings("trunks", open_trunks(&survey.open_trunks, catalog))
             .chain(findings("trunks", missing_caller_id(catalog).into_iter()))
             .chain(findings("settings", of_project.into_iter()))
-            .chain(self.broken_objects(catalog))
+            .chain(self.broken_objects(&survey.broken, catalog))
             .collect()
     }
 
@@ -156,6 +155,7 @@ impl DiagnosisService {
         projects: ProjectScope,
         mut restricted: BTreeMap<ProjectId, Vec<Finding>>,
     ) -> Vec<(ProjectId, Finding)> {
+        self.warnings.forget_closed_projects(cluster);
         let mut all = Vec::new();
         if projects.contains(ProjectId::DEFAULT) {
             let keys = findings("keys", self.overpowered_keys(cluster));
@@ -181,9 +181,9 @@ impl DiagnosisService {
         all
     }
 
-    fn broken_objects(&self, catalog: &ProjectCatalog) -> Vec<Finding> {
+    fn broken_objects(&self, objects: &[Object], catalog: &ProjectCatalog) -> Vec<Finding> {
         let mut by_subject = BTreeMap::<&str, Vec<String>>::new();
-        for object in catalog.objects() {
+        for object in objects {
             let (subject, noun) = match object {
                 Object::InboundTrunk(_) | Object::OutboundTrunk(_) => ("trunks", "trunk"),
                 Object::RouteSet(_) => ("trunks", "route set"),
@@ -194,7 +194,7 @@ impl DiagnosisService {
             };
             let texts = by_subject.entry(subject).or_default();
             if texts.len() < MAX_FINDINGS {
-                for problem in self.warnings.problems(&object, catalog) {
+                for problem in self.warnings.problems(object, catalog) {
                     texts.push(format!("{noun} {}: {problem}", object.id().as_str()));
                 }
             }
@@ -268,27 +268,12 @@ fn missing_caller_id(catalog: &ProjectCatalog) -> Option<String> {
     ))
 }
 
-fn open_trunks(catalog: &ProjectCatalog) -> impl Iterator<Item = String> {
-    catalog.inbound_trunks().filter(|trunk| admits_everybody(&trunk.spec)).map(move |trunk| {
+fn open_trunks(trunks: &[TrunkId], catalog: &ProjectCatalog) -> impl Iterator<Item = String> {
+    trunks.iter().map(move |trunk| {
         format!(
-            "trunk {0} admits calls from every address without a password: name the carrier with \
-             `tandem trunk in update {0} --allowed-addresses NETWORKS{1}`",
-            trunk.id,
+            "trunk {trunk} admits calls from every address without a password: name the carrier with \
+             `tandem trunk in update {trunk} --allowed-addresses NETWORKS{}`",
             project_option(catalog.project_id())
         )
     })
-}
-
-fn admits_everybody(trunk: &InboundTrunkSpec) -> bool {
-    let addresses = &trunk.allowed_addresses;
-    let is_open = addresses.is_empty()
-        || addresses
-            .iter()
-            .any(|address| address.network().prefix_len() < MIN_PREFIX_LEN);
-    // A trunk that registers takes calls only from its provider.
-    let is_restricted = trunk
-        .options
-        .as_ref()
-        .is_some_and(|options| options.is_idle || options.registration.is_some());
-    is_open && trunk.auth.username.is_empty() && !is_restricted
 }

@@ -28,8 +28,8 @@ use self::audience::Audience;
 use crate::cluster::ClusterService;
 use crate::diagnosis::{DiagnosisService, NodeDiagnosis, project_prefix};
 
-/// Scrapes reuse the problems of the catalog for this many times as long as it took to find them. So a small catalog is always
-/// current, and a large one costs a hundredth of a core, however often the page is read.
+/// Scrapes reuse the problems of the catalog for this many times as long as it took to find them. So they are nearly always
+/// current, and thousands of projects cost a hundredth of a core, however often the page is read.
 const REUSE_FACTOR: u32 = 100;
 const MAX_REUSE: Duration = Duration::from_mins(5);
 

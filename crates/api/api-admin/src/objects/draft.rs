@@ -56,7 +56,7 @@ impl DraftPlanner {
         Ok(self.plan_draft(catalog, draft)?.1.catalog)
     }
 
-    /// Reads and plans a draft. The time grows with the draft and the catalog, so call it on a blocking thread.
+    /// Reads and plans a draft. The time grows with the draft, and with the objects that it prunes, so call it on a blocking thread.
     ///
     /// # Errors
     /// `invalid_argument` with the problems of the draft.
@@ -150,22 +150,17 @@ impl<'a> DraftReader<'a> {
 
     /// Leaves out the objects with problems.
     fn read(&mut self, message: wire::Draft) -> Draft {
-        // Clients send an empty draft to learn the leader's revision, which must not cost an index of all names.
-        if message == wire::Draft::default() {
-            return Draft::default();
-        }
         let objects = self.identify(message.objects);
-        let others = self.catalog.objects();
-        let others = others.filter(|stored| !self.positions.contains_key(&stored.id()));
         let mut draft = Draft::default();
-        let mut names = Names::default();
-        // Pruning deletes the other objects, so the draft must not refer to them.
         if message.prune {
-            draft.delete = others.map(|stored| stored.id()).collect();
-        } else {
-            names = Names::of(others);
+            let stored = self.catalog.objects().map(|stored| stored.id());
+            draft.delete = stored
+                .filter(|id| !self.positions.contains_key(id))
+                .collect();
         }
-        let mut names = names.in_project(self.catalog.project_id());
+        // Pruning deletes the other objects, so the draft must not refer to them.
+        let kept = (!message.prune).then_some(self.catalog);
+        let mut names = Names::new(self.catalog.project_id(), kept);
         // All trunks are named before any object is read, so that a reference may precede its trunk in the draft.
         for (id, object) in &objects {
             match &object.kind {
@@ -202,7 +197,7 @@ impl<'a> DraftReader<'a> {
     }
 
     fn identify(&mut self, objects: Vec<wire::Object>) -> Vec<(ObjectId, wire::Object)> {
-        let stored = Names::of(self.catalog.objects()).in_project(self.catalog.project_id());
+        let stored = Names::new(self.catalog.project_id(), Some(self.catalog));
         let mut identified = Vec::with_capacity(objects.len());
         for (index, object) in objects.into_iter().enumerate() {
             let id = match &object.kind {
@@ -237,7 +232,7 @@ impl<'a> DraftReader<'a> {
         &self,
         id: &ObjectId,
         mut message: wire::Object,
-        names: &Names,
+        names: &Names<'_>,
     ) -> Result<Object, ApiError> {
         // Otherwise a plan without changes would confirm a guess of the operator's password.
         if TrunkId::try_new(id.as_str()).is_ok_and(|id| self.catalog.is_lent(&id)) {

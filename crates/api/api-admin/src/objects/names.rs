@@ -8,7 +8,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use ring::digest::{SHA256, digest};
 use tandem_api_base::ApiError;
-use tandem_catalog::{Accounts, ClusterCatalog, Object, ObjectId};
+use tandem_catalog::{Accounts, ClusterCatalog, NamedKind, Object, ObjectId, ProjectCatalog};
 use tandem_model::{
     AccountId, DispatchRuleId, IdSuffix, ProjectId, RouteSet, TrunkId, WebhookId, WebhookUrl,
 };
@@ -18,7 +18,7 @@ use tandem_wire::document::Section;
 use super::problems::wrong;
 use crate::regions::destination;
 
-/// How many unknown names get a suggestion. Each is compared with all names, which takes too long for thousands.
+/// How many unknown names get a suggestion. Each costs many look-ups, which takes too long for thousands.
 const MAX_SUGGESTIONS: usize = 20;
 /// The least Jaro-Winkler similarity of a suggestion.
 const SIMILAR: f64 = 0.8;
@@ -33,10 +33,11 @@ pub(super) const OUTBOUND_TARGETS: Section = Section {
     options: None,
 };
 
-/// The ids and names of some objects. Accounts are left out: they are many, and have their own index.
+/// The ids and names of the objects of a catalog, and of further ones, which hide the stored objects with their ids.
 #[derive(Default)]
-pub(super) struct Names {
+pub(super) struct Names<'a> {
     project: ProjectId,
+    stored: Option<&'a ProjectCatalog>,
     kinds: HashMap<&'static str, OfKind>,
     suggestions: Cell<usize>,
     /// The operator's carriers, which a draft may refer to, but not define.
@@ -49,24 +50,14 @@ struct OfKind {
     by_name: HashMap<String, Vec<String>>,
 }
 
-impl Names {
-    /// Gives new objects the ids of this project.
-    pub(super) fn in_project(self, project: ProjectId) -> Self {
-        Self { project, ..self }
-    }
-
-    pub(super) fn of(objects: impl Iterator<Item = Object>) -> Self {
-        let mut names = Self::default();
-        // Accounts sort last.
-        for object in objects.take_while(|object| object.as_account().is_none()) {
-            // A webhook has no name, so its URL serves as one: without tokens, as an export shows it.
-            if let Object::Webhook(webhook) = &object {
-                names.insert(&object.id(), webhook.spec.url.without_tokens().as_str());
-            } else {
-                names.insert(&object.id(), object.name());
-            }
+impl<'a> Names<'a> {
+    /// New objects get the ids of `project`.
+    pub(super) fn new(project: ProjectId, stored: Option<&'a ProjectCatalog>) -> Self {
+        Self {
+            project,
+            stored,
+            ..Self::default()
         }
-        names
     }
 
     pub(super) fn insert(&mut self, id: &ObjectId, name: &str) {
@@ -170,22 +161,71 @@ impl Names {
         if let Some(id) = self.named(section, "name", name)? {
             return Ok(id);
         }
-        let known = self.kinds.get(section.kind);
-        let is_taken = |id: &str| known.is_some_and(|known| known.ids.contains(id));
+        let is_taken = |id: &str| self.has_id(section, id);
         Ok(derived_id(self.project, section, name, prefix, is_taken))
     }
 
+    fn is_inserted(&self, section: Section, id: &str) -> bool {
+        let inserted = self.kinds.get(section.kind);
+        inserted.is_some_and(|inserted| inserted.ids.contains(id))
+    }
+
+    /// The catalog, with each kind of object that a section has.
+    fn stored_kinds(
+        &self,
+        section: Section,
+    ) -> impl Iterator<Item = (&'a ProjectCatalog, NamedKind)> {
+        let kinds = section.kind.parse().map_or_else(
+            |_| vec![NamedKind::OutboundTrunk, NamedKind::RouteSet],
+            |kind| vec![kind],
+        );
+        kinds
+            .into_iter()
+            .filter_map(|kind| Some((self.stored?, kind)))
+    }
+
+    fn has_id(&self, section: Section, id: &str) -> bool {
+        self.is_inserted(section, id)
+            || self
+                .stored_kinds(section)
+                .any(|(stored, kind)| stored.with_id(kind, id).is_some())
+    }
+
     fn named(&self, section: Section, field: &str, name: &str) -> Result<Option<String>, ApiError> {
-        let known = self.kinds.get(section.kind);
-        let ids = known.and_then(|known| known.by_name.get(name));
-        match ids.map(Vec::as_slice).unwrap_or_default() {
-            [] => Ok(None),
-            [id] => Ok(Some(id.clone())),
-            [one, other, ..] => {
+        let inserted = self
+            .kinds
+            .get(section.kind)
+            .and_then(|inserted| inserted.by_name.get(name));
+        let mut ids = self
+            .stored_kinds(section)
+            .flat_map(|(stored, kind)| stored.named(kind, name))
+            .map(|object| object.id().as_str().to_owned())
+            .filter(|id| !self.is_inserted(section, id))
+            .chain(inserted.into_iter().flatten().cloned());
+        match (ids.next(), ids.next()) {
+            (Some(one), Some(other)) => {
                 let text = format!("both {one} and {other} have the name {name:?}: write the id");
                 Err(wrong(field, text))
             }
+            (only, _) => Ok(only),
         }
+    }
+
+    /// The id or name that is most like an unknown one.
+    fn suggestion(&self, section: Section, text: &str) -> Option<String> {
+        if self.suggestions.replace(self.suggestions.get() + 1) >= MAX_SUGGESTIONS {
+            return None;
+        }
+        let stored: Vec<_> = self
+            .stored_kinds(section)
+            .flat_map(|(stored, kind)| stored.similarly_named(kind, text))
+            .filter(|object| !self.is_inserted(section, object.id().as_str()))
+            .flat_map(|object| [object.id().as_str().to_owned(), object.name().to_owned()])
+            .collect();
+        let inserted = self.kinds.get(section.kind).into_iter();
+        let inserted =
+            inserted.flat_map(|inserted| inserted.ids.iter().chain(inserted.by_name.keys()));
+        nearest(text, stored.iter().chain(inserted).map(String::as_str)).map(str::to_owned)
     }
 
     /// The id of the object that a field refers to by id or name.
@@ -195,20 +235,15 @@ impl Names {
         field: &str,
         text: &str,
     ) -> Result<String, ApiError> {
-        let known = self.kinds.get(section.kind);
-        let with_id = |id: &str| known?.ids.get(id);
-        if let Some(id) = with_id(text).or_else(|| with_id(&self.project.substitute_id(text))) {
-            return Ok(id.clone());
+        let ids = [text.to_owned(), self.project.substitute_id(text)];
+        if let Some(id) = ids.into_iter().find(|id| self.has_id(section, id)) {
+            return Ok(id);
         }
         let lent = || self.lent.as_ref()?.resolve(section, field, text).ok();
         self.named(section, field, text)?
             .or_else(lent)
             .ok_or_else(|| {
-                let is_affordable =
-                    self.suggestions.replace(self.suggestions.get() + 1) < MAX_SUGGESTIONS;
-                let names = known.filter(|_| is_affordable).into_iter();
-                let names = names.flat_map(|known| known.ids.iter().chain(known.by_name.keys()));
-                let remedy = match nearest(text, names.map(String::as_str)) {
+                let remedy = match self.suggestion(section, text) {
                     Some(name) => format!("write {name:?}, or add it to {}", section.list),
                     None => format!("add it to {}, or remove the reference", section.list),
                 };

@@ -5,7 +5,7 @@
 use std::collections::HashSet;
 use std::hash::Hash;
 
-use tandem_catalog::ProjectCatalog;
+use tandem_catalog::{ProjectCatalog, Property, is_broad};
 use tandem_dispatch::{precedence, takes_calls};
 use tandem_model::{
     DestinationKind, DispatchRule, PhoneNumber, RoutingPolicy, RuleDestination, RuleScope, TrunkId,
@@ -176,14 +176,19 @@ fn own_twiml(rule: &DispatchRule) -> Option<Document> {
     tandem_twiml::parse(text, None).ok()
 }
 
-/// The relevant pairs of a rule and one that comes before it. `rule` is one of the two.
+/// The relevant pairs of a rule and one that comes before it. `rule` is one of the two, and one of a relevant pair must be
+/// [broad](is_broad).
 fn outranked_pairs<'a>(
     rule: &'a DispatchRule,
     catalog: &'a ProjectCatalog,
     is_relevant: fn(&DispatchRule, &DispatchRule) -> bool,
 ) -> impl Iterator<Item = (&'a DispatchRule, &'a DispatchRule)> {
-    catalog
-        .dispatch_rules()
+    let others: Box<dyn Iterator<Item = _>> = if is_broad(rule) {
+        Box::new(catalog.dispatch_rules())
+    } else {
+        Box::new(catalog.rules_with(Property::Broad))
+    };
+    others
         .take(MAX_RANKED_RULES)
         .filter(move |other| other.id != rule.id)
         .flat_map(move |other| [(rule, &**other), (&**other, rule)])

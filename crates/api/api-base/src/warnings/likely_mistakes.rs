@@ -1,12 +1,14 @@
 //! Values that LiveKit's API accepts, and that people rarely mean.
 
-use tandem_catalog::{ClusterCatalog, Event, ProjectCatalog, ProjectEvent};
-use tandem_model::{Account, OutboundTrunk, ProjectState, SipTransport};
+use tandem_catalog::{ClusterCatalog, Event, NamedKind, ProjectCatalog, ProjectEvent};
+use tandem_model::{Account, InboundTrunkSpec, OutboundTrunk, ProjectState, SipTransport};
 
 use super::references::quoted;
 
-/// The most objects whose names one write compares.
+/// The most projects whose names one write compares.
 const MAX_COMPARED_NAMES: usize = 256;
+/// No carrier has a wider network.
+const MIN_PREFIX_LEN: u8 = 7;
 
 /// Warns of a URL in place of a SIP server, and of the default port of another transport (RFC 3261 §19.1.2).
 pub(super) fn wrong_address(trunk: &OutboundTrunk) -> Option<String> {
@@ -43,47 +45,48 @@ pub(super) fn repeated_name(
     catalog: &ProjectCatalog,
     cluster: &ClusterCatalog,
 ) -> Option<String> {
+    let of_objects = |kind, name, noun| repeated(name, catalog.named(kind, name), noun);
     if let Event::InboundTrunkCreated(trunk) = event {
-        repeated(
-            &trunk.spec.name,
-            catalog.inbound_trunks().map(|one| &*one.spec.name),
-            "inbound trunk",
-        )
+        of_objects(NamedKind::InboundTrunk, &trunk.spec.name, "inbound trunk")
     } else if let Event::OutboundTrunkCreated(trunk) = event {
-        repeated(
-            &trunk.spec.name,
-            catalog.outbound_trunks().map(|one| &*one.spec.name),
-            "outbound trunk",
-        )
+        of_objects(NamedKind::OutboundTrunk, &trunk.spec.name, "outbound trunk")
     } else if let Event::DispatchRuleCreated(rule) = event {
-        repeated(
-            &rule.spec.name,
-            catalog.dispatch_rules().map(|one| &*one.spec.name),
-            "rule",
-        )
+        of_objects(NamedKind::DispatchRule, &rule.spec.name, "rule")
     } else if let Event::Project(ProjectEvent::Set(project)) = event {
-        let names = cluster
+        let name = &project.spec.name;
+        let named = cluster
             .projects()
             .iter()
             .filter(|one| one.spec.state != ProjectState::Closed)
-            .map(|one| &*one.spec.name);
-        repeated(&project.spec.name, names, "project")
+            .take(MAX_COMPARED_NAMES)
+            .filter(|one| one.spec.name == *name);
+        repeated(name, named, "project")
     } else {
         None
     }
 }
 
-fn repeated<'a>(name: &str, all: impl Iterator<Item = &'a str>, noun: &str) -> Option<String> {
-    let is_repeated = !name.is_empty()
-        && all
-            .take(MAX_COMPARED_NAMES)
-            .filter(|one| *one == name)
-            .count()
-            > 1;
-    is_repeated.then(|| {
+/// `named` has all that have the name.
+fn repeated(name: &str, mut named: impl Iterator, noun: &str) -> Option<String> {
+    (!name.is_empty() && named.nth(1).is_some()).then(|| {
         format!(
             "another {noun} has the name {} too: rename one, or use their ids in commands",
             quoted(name)
         )
     })
+}
+
+/// Whether a trunk admits calls from every address without a password.
+pub(super) fn is_open_to_all(trunk: &InboundTrunkSpec) -> bool {
+    let addresses = &trunk.allowed_addresses;
+    let is_open = addresses.is_empty()
+        || addresses
+            .iter()
+            .any(|address| address.network().prefix_len() < MIN_PREFIX_LEN);
+    // A trunk that registers takes calls only from its provider.
+    let is_restricted = trunk
+        .options
+        .as_ref()
+        .is_some_and(|options| options.is_idle || options.registration.is_some());
+    is_open && trunk.auth.username.is_empty() && !is_restricted
 }

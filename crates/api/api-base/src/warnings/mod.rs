@@ -3,37 +3,46 @@
 //! ```text
 //! any write ─► Commands::execute ─► about_write ─┐
 //! Apply and its dry run ─────────────────────────┴─► about ─┐
-//! Diagnose, for doctor and status ──────────────────────────┴─► problems
+//! Diagnose, for doctor and status ─► survey ────────────────┴─► problems
 //! ```
 //!
 //! A new check is one line in [`Warnings::problems`], or in [`Warnings::about`] if calls work in spite of it. It reads only
-//! the catalog of the object's project, and its time must not grow with that catalog.
+//! the catalog of the object's project, and its time must not grow with that catalog. A survey remembers the results, so a
+//! check for a problem must ask for the state of the cluster through a `Need`, and `Suspects` must know which objects it reads.
 
 mod destination;
 mod likely_mistakes;
 mod pending;
 mod references;
 mod scope;
+mod suspects;
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::cell::RefCell;
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::sync::{Arc, Mutex};
 
-use tandem_catalog::{Event, Object, ProjectCatalog, ProjectEvent, attribute_warnings};
+use tandem_catalog::{
+    ClusterCatalog, Event, Object, ProjectCatalog, ProjectEvent, attribute_warnings,
+};
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_model::{
-    AgentDispatch, DispatchRule, Fallback, OutboundTrunk, Project, ProjectId, ProjectState,
-    ReasonCode, Region, TrunkId, UrlAttribute, WaitPolicy, attribute, missing_numbers,
+    AgentDispatch, DispatchRule, Fallback, NumberBlock, OutboundTrunk, Project, ProjectId,
+    ProjectState, ReasonCode, Region, TrunkId, UrlAttribute, WaitPolicy, attribute,
+    missing_numbers,
 };
 use tandem_ssml::Voices;
+use tandem_tasks::lock;
 
 pub use self::pending::PendingWarnings;
 pub use self::references::project_option;
 use self::references::quoted;
+use self::suspects::{Need, Suspects};
+use crate::projection::SharedProjection;
 
 /// The most events of one write that are checked. `tandem doctor` finds the problems beyond these bounds.
 const MAX_EVENTS: usize = 64;
-/// The most rules that one write searches for the names of the trunks and accounts that it has changed or deleted.
+/// The most rules that one write reads because they name a trunk or account that it has changed or deleted.
 const MAX_SEARCHED_RULES: usize = 10_000;
 /// The most rules that are checked again for that reason.
 const MAX_DEPENDENT_RULES: usize = 16;
@@ -63,7 +72,19 @@ pub struct Warnings {
     voices: Arc<Voices<()>>,
     /// The networks that the URLs of API clients may lead to.
     networks: Arc<Networks>,
+    suspects: Arc<Mutex<HashMap<ProjectId, SharedProjection<Suspects>>>>,
 }
+
+/// The objects of one project that need the operator's attention, each list by ascending id.
+pub struct Survey {
+    /// The objects with [problems](Warnings::problems).
+    pub broken: Vec<Object>,
+    /// The inbound trunks that admit calls from every address without a password.
+    pub open_trunks: Vec<TrunkId>,
+}
+
+/// Says whether the cluster has a part.
+type IsMet<'a> = &'a dyn Fn(&Need) -> bool;
 
 impl Warnings {
     /// `workers` is `None` if an external server has the rooms.
@@ -83,34 +104,44 @@ impl Warnings {
             has_recogniser,
             voices: Arc::new(voices),
             networks: Arc::new(networks),
+            suspects: Arc::default(),
         }
     }
 
     /// The settings of an object that make calls or webhooks fail. `catalog` is that of the object's project.
     #[must_use]
     pub fn problems(&self, object: &Object, catalog: &ProjectCatalog) -> Vec<String> {
-        let mut found = attribute_warnings(object);
-        found.extend(references::unknown_targets(object, catalog));
+        self.problems_given(object, catalog, &|need| {
+            self.is_met(need, catalog.project_id())
+        })
+    }
+
+    fn problems_given(
+        &self,
+        object: &Object,
+        catalog: &ProjectCatalog,
+        is_met: IsMet<'_>,
+    ) -> Vec<String> {
+        let mut found = catalog_problems(object, catalog);
         match object {
             Object::DispatchRule(rule) => {
-                found.extend(destination::shared_room(rule));
-                found.extend(references::no_trunk(rule, catalog));
-                found.extend(scope::foreign_number(rule, catalog));
-                found.extend(scope::disjoint_regions(rule, catalog));
-                found.extend(self.empty_regions(rule.residency().regions()));
+                found.extend(self.empty_regions(rule.residency().regions(), is_met));
                 found.extend(self.forbidden_urls(rule));
-                found.extend(self.lacks_recogniser(rule).then(|| {
-"the TwiML of this rule needs speech recognition: set transcription.url on every gateway".to_owned()
-}));
-                found.extend(self.missing_parts(rule, catalog.project_id()));
+                if destination::needs_recogniser(rule) && !is_met(&Need::Recogniser) {
+                    let text = "the TwiML of this rule needs speech recognition: set transcription.url on every gateway";
+                    found.push(text.to_owned());
+                }
+                found.extend(self.missing_parts(rule, is_met));
                 found.extend(references::unknown_accounts(rule, catalog));
             }
             Object::InboundTrunk(trunk) => {
-                found.extend(self.empty_regions(trunk.residency().regions()));
+                found.extend(self.empty_regions(trunk.residency().regions(), is_met));
             }
-            Object::CountryRoute(route) => found.extend(self.empty_regions(&route.spec.regions)),
+            Object::CountryRoute(route) => {
+                found.extend(self.empty_regions(&route.spec.regions, is_met))
+            }
             Object::Account(account) => {
-                found.extend(self.empty_regions(account.spec.options().region.as_slice()));
+                found.extend(self.empty_regions(account.spec.options().region.as_slice(), is_met));
             }
             Object::Webhook(webhook) => {
                 found.extend(self.forbidden_url("url", webhook.spec.url.as_str()));
@@ -118,6 +149,66 @@ impl Warnings {
             Object::OutboundTrunk(_) | Object::RouteSet(_) => {}
         }
         found
+    }
+
+    /// Finds up to `max` objects of each kind that need attention. The time grows with the changes since the project's last
+    /// survey, and at first with its catalog, so call it on a blocking thread.
+    #[must_use]
+    pub fn survey(&self, catalog: &ProjectCatalog, max: usize) -> Survey {
+        let project = catalog.project_id();
+        let suspects = lock(&self.suspects).entry(project).or_default().clone();
+        suspects.read(
+            catalog,
+            |suspects, difference| {
+                suspects.update(difference, |object, catalog| self.needs(object, catalog))
+            },
+            |suspects| Survey {
+                broken: suspects
+                    .broken(|need| self.is_met(need, project), max)
+                    .iter()
+                    .filter_map(|id| catalog.object(id))
+                    .collect(),
+                open_trunks: suspects.open_trunks().take(max).cloned().collect(),
+            },
+        )
+    }
+
+    /// Frees the memory of the surveys of projects that no longer have a catalog.
+    pub fn forget_closed_projects(&self, cluster: &ClusterCatalog) {
+        lock(&self.suspects).retain(|id, _| cluster.of_project(*id).is_some());
+    }
+
+    /// Runs the checks as if the cluster had every part, and notes the parts that they ask for.
+    fn needs(&self, object: &Object, catalog: &ProjectCatalog) -> Vec<Need> {
+        let needs = RefCell::new(Vec::new());
+        let problems = self.problems_given(object, catalog, &|need| {
+            needs.borrow_mut().push(need.clone());
+            true
+        });
+        let mut needs = needs.into_inner();
+        needs.extend(problems.first().map(|_| Need::Repair));
+        needs
+    }
+
+    fn is_met(&self, need: &Need, project: ProjectId) -> bool {
+        match need {
+            Need::Repair => false,
+            Need::Recogniser => self.has_recogniser || !self.nodes.heartbeat().facts.is_gateway,
+            // A gateway that is down counts, because the setting is right then.
+            Need::Gateway(region) => self
+                .nodes
+                .gateways()
+                .iter()
+                .any(|gateway| gateway.region.as_ref() == Some(region)),
+            // An external server does not show its workers.
+            Need::Worker {
+                agent_name,
+                deployment,
+            } => self
+                .workers
+                .as_ref()
+                .is_none_or(|workers| workers.has_worker(project, agent_name, deployment)),
+        }
     }
 
     /// The first notice that this node's voices would cause for the texts of a rule, if it takes calls.
@@ -169,7 +260,9 @@ impl Warnings {
         if project.spec.state == ProjectState::Closed {
             return None;
         }
-        self.empty_regions(project.spec.residency.regions())
+        self.empty_regions(project.spec.residency.regions(), &|need| {
+            self.is_met(need, project.id)
+        })
     }
 
     /// The warnings about the settings that some events have stored, and about the rules that they have broken.
@@ -204,23 +297,9 @@ impl Warnings {
         before: &ProjectCatalog,
         after: &ProjectCatalog,
     ) -> Vec<String> {
-        let changed: Vec<_> = events
-            .iter()
-            .take(MAX_EVENTS)
-            .filter_map(|event| {
-                let former = before.object(&event.object_id()?)?;
-                may_break_rules(&former, event.object().as_ref()).then_some(former)
-            })
-            .collect();
-        let rules = after
-            .dispatch_rules()
-            .take(MAX_SEARCHED_RULES.checked_div(changed.len()).unwrap_or(0))
-            .filter(|rule| changed.iter().any(|former| depends_on(rule, former, after)))
-            .filter(|rule| before.dispatch_rule(&rule.id) == Some(*rule))
-            .take(MAX_DEPENDENT_RULES);
         let mut found = Vec::new();
-        for rule in rules {
-            let object = Object::DispatchRule(Arc::clone(rule));
+        for rule in dependent_rules(events, before, after) {
+            let object = Object::DispatchRule(Arc::clone(&rule));
             let known = BTreeSet::from_iter(self.problems(&object, before));
             found.extend(
                 self.problems(&object, after)
@@ -235,15 +314,16 @@ impl Warnings {
     /// Whether a rule's own TwiML needs a speech recogniser, and this node would take its calls without one.
     #[must_use]
     pub fn lacks_recogniser(&self, rule: &DispatchRule) -> bool {
-        !self.has_recogniser
-            && destination::needs_recogniser(rule)
-            && self.nodes.heartbeat().facts.is_gateway
+        destination::needs_recogniser(rule) && !self.is_met(&Need::Recogniser, ProjectId::DEFAULT)
     }
 
     /// Logs the missing agents and sounds of a rule, because LiveKit's SDKs do not show headers. Other warnings may quote
     /// phone numbers.
     pub(crate) fn log(&self, rule: &DispatchRule, project: ProjectId) {
-        if let Some(warning) = self.missing_parts(rule, project).first() {
+        if let Some(warning) = self
+            .missing_parts(rule, &|need| self.is_met(need, project))
+            .first()
+        {
             tracing::warn!(rule = %rule.id, warning, "a rule cannot work yet");
         }
     }
@@ -262,23 +342,19 @@ impl Warnings {
         }
     }
 
-    /// Warns of the regions without a gateway. One that is down counts, because the setting is right then.
-    fn empty_regions(&self, regions: &[Region]) -> Option<String> {
-        if regions.is_empty() {
-            return None;
-        }
-        let gateways = self.nodes.gateways();
-        let known: BTreeSet<_> = gateways
-            .iter()
-            .filter_map(|gateway| gateway.region.as_ref().map(Region::as_str))
-            .collect();
+    /// Warns of the regions without a gateway.
+    fn empty_regions(&self, regions: &[Region], is_met: IsMet<'_>) -> Option<String> {
         let empty: Vec<_> = regions
             .iter()
-            .map(Region::as_str)
-            .filter(|name| !known.contains(name))
-            .map(quoted)
+            .filter(|region| !is_met(&Need::Gateway(Region::clone(region))))
+            .map(|region| quoted(region.as_str()))
             .collect();
         (!empty.is_empty()).then(|| {
+            let gateways = self.nodes.gateways();
+            let known: BTreeSet<_> = gateways
+                .iter()
+                .filter_map(|gateway| gateway.region.as_ref().map(Region::as_str))
+                .collect();
             format!(
                 "no node takes calls in the region {}: start a gateway there, or choose a region that has one ({})",
                 empty.join(" or "),
@@ -315,7 +391,7 @@ impl Warnings {
     }
 
     /// Lists the agents of a rule that have no worker, and its sounds that this node does not have.
-    fn missing_parts(&self, rule: &DispatchRule, project: ProjectId) -> Vec<String> {
+    fn missing_parts(&self, rule: &DispatchRule, is_met: IsMet<'_>) -> Vec<String> {
         let policy = rule.spec.attributes.wait_policy();
         let mut agents: Vec<_> = rule
             .spec
@@ -338,13 +414,12 @@ impl Warnings {
                 agents.push((&agent.name, ""));
             }
         }
-        match &self.workers {
-            Some(workers) => {
-                agents.retain(|(name, deployment)| !workers.has_worker(project, name, deployment))
-            }
-            // An external server does not show its workers.
-            None => agents.clear(),
-        }
+        agents.retain(|&(name, deployment)| {
+            !is_met(&Need::Worker {
+                agent_name: name.into(),
+                deployment: deployment.into(),
+            })
+        });
         let is_external = self.workers.is_none();
         let agents = agents.iter().map(|(name, _)| {
             let name = quoted(name);
@@ -372,11 +447,71 @@ impl Warnings {
     }
 }
 
+/// The problems that follow from the catalog alone, except for unknown accounts, which are reported last.
+fn catalog_problems(object: &Object, catalog: &ProjectCatalog) -> Vec<String> {
+    let mut found = attribute_warnings(object);
+    found.extend(references::unknown_targets(object, catalog));
+    if let Object::DispatchRule(rule) = object {
+        found.extend(destination::shared_room(rule));
+        found.extend(references::no_trunk(rule, catalog));
+        found.extend(scope::foreign_number(rule, catalog));
+        found.extend(scope::disjoint_regions(rule, catalog));
+    }
+    found
+}
+
+/// The first unchanged rules that some events may have broken, by changing or deleting their trunks or accounts.
+#[must_use]
+pub fn dependent_rules(
+    events: &[Event],
+    before: &ProjectCatalog,
+    after: &ProjectCatalog,
+) -> Vec<Arc<DispatchRule>> {
+    let changed: Vec<_> = events
+        .iter()
+        .take(MAX_EVENTS)
+        .filter_map(|event| {
+            let former = before.object(&event.object_id()?)?;
+            may_break_rules(&former, event.object().as_ref()).then_some(former)
+        })
+        .collect();
+    let mut seen = HashSet::new();
+    changed
+        .iter()
+        .flat_map(|former| {
+            rules_to_check(former, after)
+                .take(MAX_SEARCHED_RULES / changed.len())
+                .filter(move |rule| depends_on(rule, former, after))
+        })
+        .filter(|rule| before.dispatch_rule(&rule.id) == Some(rule) && seen.insert(rule.id.clone()))
+        .take(MAX_DEPENDENT_RULES)
+        .collect()
+}
+
+/// The rules that name an object. For a trunk that has only lost single numbers, the rules of those numbers.
+fn rules_to_check<'a>(
+    former: &'a Object,
+    catalog: &'a ProjectCatalog,
+) -> Box<dyn Iterator<Item = Arc<DispatchRule>> + 'a> {
+    if let Object::InboundTrunk(former) = former
+        && let Some(current) = catalog.inbound_trunk(&former.id)
+        && let lost = missing_numbers(&former.spec.numbers, &current.spec.numbers)
+        && !lost.is_empty()
+        && lost.iter().all(|number| NumberBlock::of(number).is_none())
+    {
+        let rules = lost
+            .into_iter()
+            .flat_map(|number| catalog.rules_of_number(number));
+        return Box::new(rules.cloned());
+    }
+    Box::new(references::users(former, catalog).filter_map(Object::into_rule))
+}
+
 /// Spares most writes the search for rules. `current` is `None` for a deleted object.
 fn may_break_rules(former: &Object, current: Option<&Object>) -> bool {
     match (former, current) {
         (Object::Account(former), Some(Object::Account(current))) => {
-            former.spec.user != current.spec.user || former.spec.number != current.spec.number
+            !references::has_same_names(former, current)
         }
         (Object::InboundTrunk(former), Some(Object::InboundTrunk(current))) => {
             let former = &former.spec.numbers;

@@ -2,12 +2,10 @@
 //!
 //! The API stores such names, as LiveKit's does, so that objects can be created in any order.
 
-use std::collections::HashSet;
-
-use tandem_catalog::{Object, ProjectCatalog};
+use tandem_catalog::{Object, ProjectCatalog, rung_accounts};
 use tandem_model::{
-    ACCOUNTS_TRUNK, Account, ApiKey, Destination, DispatchRule, Fallback, OutboundTrunk,
-    PhoneNumber, ProjectId, RuleDirection, TrunkId, normalize,
+    ACCOUNTS_TRUNK, Account, ApiKey, Destination, DispatchRule, OutboundTrunk, PhoneNumber,
+    ProjectId, RuleDirection, TrunkId, normalize,
 };
 
 /// The most characters of a name in a warning.
@@ -122,7 +120,7 @@ pub(super) fn missing_route(trunk: &OutboundTrunk, catalog: &ProjectCatalog) -> 
 
 /// A warning for each name in the rule that reaches no account. The other accounts ring, or the fallback answers.
 pub(super) fn unknown_accounts(rule: &DispatchRule, catalog: &ProjectCatalog) -> Vec<String> {
-    account_names(rule)
+    rung_accounts(rule)
         .filter(|name| catalog.accounts().named(name).is_none())
         .map(|name| {
             format!(
@@ -135,27 +133,32 @@ pub(super) fn unknown_accounts(rule: &DispatchRule, catalog: &ProjectCatalog) ->
 
 /// Whether a rule names an account by its id, user or number.
 pub(super) fn rings(rule: &DispatchRule, account: &Account) -> bool {
-    account_names(rule).any(|name| {
+    rung_accounts(rule).any(|name| {
         [account.id.as_str(), account.spec.user.as_str()].contains(&name)
             || account.spec.number.as_ref().map(PhoneNumber::normalized) == Some(normalize(name))
     })
 }
 
-/// Each name once, although several exits may have it.
-fn account_names(rule: &DispatchRule) -> impl Iterator<Item = &str> {
-    let of_targets = rule.spec.exits().filter_map(|(_, target)| {
-        let Fallback::Account(name) = target else {
-            return None;
-        };
-        Some(name)
-    });
-    let mut seen = HashSet::new();
-    rule.spec
-        .attributes
-        .ring_policy()
-        .into_iter()
-        .flat_map(|policy| &policy.accounts)
-        .chain(of_targets)
-        .map(|name| &**name)
-        .filter(move |name| seen.insert(*name))
+/// The objects that may refer to this one, which is a trunk, a route set or an account. One may occur several times.
+pub(super) fn users<'a>(
+    object: &Object,
+    catalog: &'a ProjectCatalog,
+) -> impl Iterator<Item = Object> + use<'a> {
+    let mut names = vec![object.id().as_str().to_owned()];
+    if let Some(account) = object.as_account() {
+        names.push(account.spec.user.to_string());
+        names.extend(
+            account
+                .spec
+                .number
+                .iter()
+                .map(|one| one.as_str().to_owned()),
+        );
+    }
+    names.into_iter().flat_map(|name| catalog.users_of(&name))
+}
+
+/// Whether all names by which rules may refer to an account have stayed.
+pub(super) fn has_same_names(former: &Account, current: &Account) -> bool {
+    former.spec.user == current.spec.user && former.spec.number == current.spec.number
 }

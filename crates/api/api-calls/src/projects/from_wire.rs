@@ -2,7 +2,7 @@
 
 use jiff::civil::Date;
 use tandem_api_base::ApiError;
-use tandem_catalog::{ProjectCatalog, ProjectUpdate};
+use tandem_catalog::{NamedKind, ProjectCatalog, ProjectUpdate};
 use tandem_model::{
     LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId, parse_day,
     with_project_limits,
@@ -94,19 +94,17 @@ fn carrier(text: &str, operator: &ProjectCatalog) -> Result<TrunkId, ApiError> {
     if operator.carrier(&id).is_some() {
         return Ok(id);
     }
-    let mut named = operator
-        .inbound_trunks()
-        .map(|trunk| (&trunk.id, &*trunk.spec.name))
-        .chain(
-            operator
-                .outbound_trunks()
-                .map(|trunk| (&trunk.id, &*trunk.spec.name)),
-        )
-        .chain(operator.route_sets().map(|set| (&set.id, &*set.spec.name)))
-        .filter_map(|(id, name)| (name == text).then_some(id));
+    let mut named = [
+        NamedKind::InboundTrunk,
+        NamedKind::OutboundTrunk,
+        NamedKind::RouteSet,
+    ]
+    .into_iter()
+    .flat_map(|kind| operator.named(kind, text))
+    .filter_map(|carrier| TrunkId::try_new(carrier.id().as_str()).ok());
     match (named.next(), named.next()) {
         (None, _) => Ok(id),
-        (Some(only), None) => Ok(only.clone()),
+        (Some(only), None) => Ok(only),
         (Some(one), Some(other)) => Err(ApiError::invalid(format!(
             "carriers has {text:?}, which is the name of both {one} and {other}: write the ids of those to lend"
         ))),

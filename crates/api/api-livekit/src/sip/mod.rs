@@ -230,14 +230,9 @@ impl SipService {
     ) -> Outcome<wire::ListSipInboundTrunkResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let mut trunks: Vec<_> = catalog
-            .inbound_trunks()
-            .chain(catalog.lent_inbound_trunks())
-            .collect();
-        trunks.sort_by_key(|trunk| &trunk.id);
-        let listed = trunks.into_iter().filter(|trunk| {
+        let trunks = list::inbound_candidates(&catalog, &request.trunk_ids, &request.numbers);
+        let listed = trunks.iter().filter(|trunk| {
             is_after_cursor(request.page.as_ref(), trunk.id.as_str())
-                && matches_ids(&request.trunk_ids, trunk.id.as_str())
                 && (numbers_overlap(
                     &request.numbers,
                     trunk.spec.numbers.iter().map(PhoneNumber::as_str),
@@ -257,11 +252,9 @@ impl SipService {
     ) -> Outcome<wire::ListSipOutboundTrunkResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let mut trunks = Vec::from_iter(catalog.outbound_trunks().chain(catalog.lent_trunks()));
-        trunks.sort_by_key(|trunk| &trunk.id);
-        let listed = trunks.into_iter().filter(|trunk| {
+        let trunks = list::outbound_candidates(&catalog, &request.trunk_ids, &request.numbers);
+        let listed = trunks.iter().filter(|trunk| {
             is_after_cursor(request.page.as_ref(), trunk.id.as_str())
-                && matches_ids(&request.trunk_ids, trunk.id.as_str())
                 && (trunk.spec.numbers.is_empty()
                     || request.numbers.is_empty()
                     || trunk.spec.numbers.iter().any(|number| {
@@ -396,12 +389,12 @@ impl SipService {
     ) -> Outcome<wire::ListSipDispatchRuleResponse> {
         context.caller.check(Grant::SipRead)?;
         let catalog = self.plane.catalog();
-        let listed = catalog.dispatch_rules().filter(|rule| {
+        let rules = list::rule_candidates(&catalog, &request.dispatch_rule_ids, &request.trunk_ids);
+        let listed = rules.iter().filter(|rule| {
             let trunks = &rule.spec.scope.trunk_ids;
             // LiveKit's API has no rules for outbound calls.
             rule.direction() == RuleDirection::Inbound
                 && is_after_cursor(request.page.as_ref(), rule.id.as_str())
-                && matches_ids(&request.dispatch_rule_ids, rule.id.as_str())
                 && ((trunks.is_empty() && !rule.spec.is_target_only())
                     || request.trunk_ids.is_empty()
                     || trunks

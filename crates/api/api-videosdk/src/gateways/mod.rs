@@ -3,6 +3,8 @@
 pub(crate) mod from_wire;
 pub(crate) mod to_wire;
 
+use std::collections::BTreeSet;
+
 use self::from_wire::{
     GatewaySettings, InboundGatewayChange, NewInboundGateway, NewOutboundGateway,
     OutboundGatewayChange,
@@ -14,7 +16,7 @@ use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::messages::to_wire::ShownSecrets;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Command, Event, ProjectCatalog};
+use tandem_catalog::{Command, Event, NamedKind, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::TrunkId;
 use utoipa::{IntoParams, ToSchema};
@@ -64,11 +66,15 @@ impl Gateways {
         let page = request.query.page()?;
         let filter = GatewayFilter::read(&request.query);
         let catalog = self.plane.catalog();
-        let trunks = catalog
-            .inbound_trunks()
+        let total =
+            filter.total(catalog.inbound_trunks().len() + catalog.lent_inbound_trunks().count());
+        let trunks = filter
+            .candidates(catalog.inbound_trunks(), |id| {
+                catalog.inbound_trunk(id).filter(|_| !catalog.is_lent(id))
+            })
             .chain(catalog.lent_inbound_trunks())
             .filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
-        let page = page.select(trunks, |trunk| self.writer(request).inbound(trunk));
+        let page = page.select_of(total, trunks, |trunk| self.writer(request).inbound(trunk));
         Ok(Answer::at(catalog.revision(), page))
     }
 
@@ -145,11 +151,14 @@ impl Gateways {
         let page = request.query.page()?;
         let filter = GatewayFilter::read(&request.query);
         let catalog = self.plane.catalog();
-        let trunks = catalog
-            .outbound_trunks()
+        let total = filter.total(catalog.outbound_trunks().len() + catalog.lent_trunks().count());
+        let trunks = filter
+            .candidates(catalog.outbound_trunks(), |id| {
+                catalog.outbound_trunk(id).filter(|_| !catalog.is_lent(id))
+            })
             .chain(catalog.lent_trunks())
             .filter(|trunk| filter.matches(&trunk.id, &trunk.spec.name));
-        let page = page.select(trunks, |trunk| self.writer(request).outbound(trunk));
+        let page = page.select_of(total, trunks, |trunk| self.writer(request).outbound(trunk));
         Ok(Answer::at(catalog.revision(), page))
     }
 
@@ -248,6 +257,28 @@ impl<'a> GatewayFilter<'a> {
         }
     }
 
+    /// The number of matches among `count` trunks, if it is known without reading them.
+    fn total(&self, count: usize) -> Option<usize> {
+        (self.search.is_none() && self.ids.is_empty()).then_some(count)
+    }
+
+    /// The trunks with the filter's IDs, in ascending order, or `all` without any.
+    fn candidates<T>(
+        &self,
+        all: impl Iterator<Item = T>,
+        get: impl Fn(&TrunkId) -> Option<T>,
+    ) -> impl Iterator<Item = T> {
+        let named = BTreeSet::from_iter(&self.ids)
+            .into_iter()
+            .filter_map(move |id| get(&TrunkId::try_new(*id).ok()?));
+        self.ids
+            .is_empty()
+            .then_some(all)
+            .into_iter()
+            .flatten()
+            .chain(named)
+    }
+
     fn matches(&self, id: &TrunkId, name: &str) -> bool {
         let search = self.search.as_deref();
         (self.ids.is_empty() || self.ids.contains(&id.as_str()))
@@ -257,15 +288,13 @@ impl<'a> GatewayFilter<'a> {
 
 /// Checks that no other inbound gateway has this name. Two simultaneous requests can still use the same one.
 fn check_name(catalog: &ProjectCatalog, name: &str) -> Result<(), ApiError> {
-    let other = catalog
-        .inbound_trunks()
-        .find(|trunk| &*trunk.spec.name == name);
+    let other = catalog.named(NamedKind::InboundTrunk, name).next();
     other.map_or(Ok(()), |other| {
         Err(wrong(
             "name",
             format!(
                 "{name:?} is already the name of gateway {}: choose another",
-                other.id
+                other.id().as_str()
             ),
         ))
     })

@@ -6,8 +6,6 @@
 pub(crate) mod from_wire;
 pub(crate) mod to_wire;
 
-use std::collections::BTreeMap;
-
 use self::from_wire::{NewPhoneNumbers, NumberGatewayChange, NumberSetup, PhoneNumberName};
 use self::to_wire::{
     ChangedGateway, CreatedNumbers, DetachedNumber, NumberEntry, NumberInfo, ReleasedNumber,
@@ -15,9 +13,10 @@ use self::to_wire::{
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::Commands;
 use tandem_api_base::messages::to_wire::ShownSecrets;
+use tandem_api_base::projection::SharedProjection;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Command, ProjectCatalog};
+use tandem_catalog::{Command, Difference, ListedNumbers, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::PhoneNumber;
 
@@ -38,6 +37,7 @@ pub(crate) struct PhoneNumbers {
     plane: ControlPlane,
     commands: Commands,
     secrets: Secrets,
+    listed: SharedProjection<ListedNumbers>,
 }
 
 impl PhoneNumbers {
@@ -46,6 +46,7 @@ impl PhoneNumbers {
             plane: handles.plane.clone(),
             commands: handles.commands.clone(),
             secrets: handles.secrets.clone(),
+            listed: SharedProjection::default(),
         }
     }
 
@@ -93,23 +94,19 @@ impl PhoneNumbers {
         let page = request.query.page()?;
         let search = request.query.search();
         let catalog = self.plane.catalog();
-        let mut numbers = BTreeMap::new();
-        let rules = catalog
-            .dispatch_rules()
-            .flat_map(|rule| &rule.spec.scope.numbers);
-        // Several objects can name one number, each in its own spelling. It is listed once.
-        for number in catalog.trunk_numbers().chain(rules) {
-            numbers
-                .entry(number.normalized().into_owned())
-                .or_insert(number);
-        }
-        let listed = numbers.iter().filter(|(normalized, _)| {
-            search
-                .as_ref()
-                .is_none_or(|wanted| normalized.contains(wanted.as_str()))
-        });
-        let page = page.select(listed, |(_, number)| {
-            NumberEntry::new(number, &catalog, &self.writer(request))
+        let update = |listed: &mut ListedNumbers, difference: &Difference<'_>| {
+            drop(listed.update(difference))
+        };
+        let listed = self.listed.snapshot(&catalog, update).await?;
+        let found = listed
+            .set()
+            .containing(search.as_deref().unwrap_or_default(), "");
+        let total = search.is_none().then(|| listed.set().count());
+        let page = page.select_of(total, found, |normalized| {
+            let number = listed
+                .spelling(normalized)
+                .unwrap_or_else(|| PhoneNumber::new(normalized));
+            NumberEntry::new(&number, &catalog, &self.writer(request))
         });
         Ok(Answer::at(catalog.revision(), page))
     }

@@ -4,6 +4,7 @@ pub(crate) mod from_wire;
 pub(crate) mod legacy;
 pub(crate) mod to_wire;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use self::from_wire::{NewRoutingRule, RoutingRuleChange, RuleSettings};
@@ -13,7 +14,7 @@ use strum::IntoStaticStr;
 use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, recorded_or_stored};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Command, Event, ProjectCatalog, texts};
+use tandem_catalog::{Command, Event, NamedKind, Object, ProjectCatalog, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ApiKeyId, DispatchRule, DispatchRuleId, PhoneNumber, RuleKind};
 use utoipa::{IntoParams, ToSchema};
@@ -114,8 +115,16 @@ impl Rules {
         let page = request.query.page()?;
         let filter = RuleFilter::read(&request.query);
         let catalog = self.catalog();
-        let rules = catalog.dispatch_rules().filter(|rule| filter.matches(rule));
-        let page = page.select(rules, |rule| self.show(request, rule, form));
+        let show = |rule: &Arc<DispatchRule>| self.show(request, rule, form);
+        let matches = |rule: &&Arc<DispatchRule>| filter.matches(rule);
+        let page = match filter.candidates(&catalog) {
+            Some(rules) => page.select(rules.iter().filter(matches), show),
+            None => {
+                let rules = catalog.dispatch_rules();
+                let total = filter.selects_all().then(|| rules.len());
+                page.select_of(total, rules.filter(matches), show)
+            }
+        };
         Ok(Answer::at(catalog.revision(), page))
     }
 
@@ -235,6 +244,37 @@ impl<'a> RuleFilter<'a> {
             gateway_id: query.get("gatewayId"),
             room_type: query.words("roomType"),
         }
+    }
+
+    fn selects_all(&self) -> bool {
+        let Self {
+            search,
+            direction,
+            rule_ids,
+            id,
+            gateway_id,
+            room_type,
+        } = self;
+        search.is_none()
+            && direction.or(*gateway_id).is_none()
+            && [rule_ids, id, room_type]
+                .iter()
+                .all(|words| words.is_empty())
+    }
+
+    /// The rules that may match, by ascending ID; `None` if no index finds them.
+    fn candidates(&self, catalog: &ProjectCatalog) -> Option<Vec<Arc<DispatchRule>>> {
+        let ids = BTreeSet::from_iter(self.rule_ids.iter().chain(&self.id));
+        if ids.is_empty() {
+            return Some(
+                catalog
+                    .users_of(self.gateway_id?)
+                    .filter_map(Object::into_rule)
+                    .collect(),
+            );
+        }
+        let rule = |id: &&str| catalog.with_id(NamedKind::DispatchRule, id)?.into_rule();
+        Some(ids.into_iter().filter_map(rule).collect())
     }
 
     fn matches(&self, rule: &DispatchRule) -> bool {

@@ -63,6 +63,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ListSIPAccount",
             "ListSIPServer",
             "ListNumbers",
+            "ResolveName",
             "GetCarrierSettings",
             "ListSIPPresence",
             "GetRouteSet",

@@ -12,6 +12,7 @@ mod gateways;
 mod grants;
 mod grpc;
 mod grpc_admin;
+mod large_catalog;
 mod outbound;
 mod paging;
 mod refusals;

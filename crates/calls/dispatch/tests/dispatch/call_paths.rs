@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use tandem_catalog::{Draft, Object, ProjectCatalog, plan};
-use tandem_dispatch::directory::NumberDirectory;
+use tandem_catalog::{Draft, Object, ProjectCatalog, Projection, plan};
+use tandem_dispatch::directory::NumberIndex;
 use tandem_dispatch::{
     Attempt, CallPathInput, CallTime, CallsWithoutTrunk, Matcher, PinInput, Routed, Routing,
     RuleLinks, policy_tests,
@@ -403,5 +403,7 @@ fn target_takes_no_call_by_itself() {
     let candidates = routing.explain(&call(), &routed).candidates;
     let outcomes = Vec::from_iter(candidates.iter().map(|candidate| candidate.outcome));
     assert_eq!(outcomes, ["target-only"]);
-    assert_eq!(NumberDirectory::new(&routing).numbers().count(), 0);
+    let mut projection = Projection::default();
+    let numbers = projection.follow(routing.catalog(), NumberIndex::update);
+    assert_eq!(*numbers, NumberIndex::default());
 }

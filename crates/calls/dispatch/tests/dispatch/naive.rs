@@ -4,9 +4,10 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use tandem_catalog::{
-    Actor, ClusterCatalog, Command, Draft, Facts, Object, ProjectCatalog, decide, plan,
+    Actor, ClusterCatalog, Command, Draft, Event, Facts, Object, ProjectCatalog, Projection,
+    decide, plan,
 };
-use tandem_dispatch::directory::NumberDirectory;
+use tandem_dispatch::directory::{NumberDirectory, NumberIndex};
 use tandem_dispatch::{
     Attempt, CallPathInput, CallsWithoutTrunk, Matcher, PinInput, Refusal, Routing, Verdict,
 };
@@ -395,13 +396,33 @@ fn check_explanation(routing: &Routing, attempt: &Attempt<'_>) {
     assert_eq!(explanation.remedy.is_empty(), routed.status() == 200);
 }
 
+/// An index that has followed the changes equals a new one, and finds all numbers of each trunk.
+fn check_number_index(routing: &Routing, index: &NumberIndex) {
+    let catalog = routing.catalog();
+    assert_eq!(
+        index,
+        Projection::default().follow(catalog, NumberIndex::update)
+    );
+    let directory = NumberDirectory::new(routing, index);
+    for trunk in catalog.inbound_trunks().map(|trunk| trunk.id.as_str()) {
+        let is_of_trunk = |number: &Arc<str>| directory.trunk_ids(number).contains(trunk);
+        let of_all = directory.numbers("", "", "").filter(is_of_trunk);
+        assert!(
+            directory
+                .numbers("", trunk, "")
+                .filter(is_of_trunk)
+                .eq(of_all)
+        );
+    }
+}
+
 /// The first rule in the directory that fits a call is the one that the matcher chooses.
-fn check_directory(routing: &Routing, attempt: &Attempt<'_>) {
+fn check_directory(routing: &Routing, index: &NumberIndex, attempt: &Attempt<'_>) {
     let routed = routing.route(attempt, &CallPathInput::default(), |_| true);
     let Some(trunk) = routed.trunk() else {
         return;
     };
-    let directory = NumberDirectory::new(routing);
+    let directory = NumberDirectory::new(routing, index);
     let number = normalize(attempt.called);
     if has(&trunk.spec.numbers, attempt.called) {
         assert!(
@@ -441,6 +462,7 @@ fn index_agrees_with_linear_matcher() {
         let mut cluster = ClusterCatalog::default();
         let mut matcher = Matcher::new().with_calls_without_trunk(setting);
         let mut routing = Routing::new(Arc::default(), Arc::new(matcher.clone()));
+        let mut projection = Projection::default();
         for _ in 0..60 {
             let facts = Facts {
                 event_id: EventId::from_random(1),
@@ -459,6 +481,8 @@ fn index_agrees_with_linear_matcher() {
             matcher.apply(catalog.revision(), &envelope.events);
             let rebuilt = Matcher::from_catalog(&catalog).with_calls_without_trunk(setting);
             routing = routing.with_catalog(Arc::clone(&catalog));
+            let numbers = projection.follow(&catalog, NumberIndex::update);
+            check_number_index(&routing, numbers);
             for index in 0..60 {
                 let called = *dice.pick(&CALLED);
                 let caller = *dice.pick(&CALLERS);
@@ -519,7 +543,7 @@ fn index_agrees_with_linear_matcher() {
                 );
                 if index == 0 {
                     check_explanation(&routing, &attempt);
-                    check_directory(&routing, &attempt);
+                    check_directory(&routing, numbers, &attempt);
                 }
                 *kinds.entry(expected.code()).or_default() += 1;
                 calls += 1;
@@ -528,6 +552,33 @@ fn index_agrees_with_linear_matcher() {
     }
     assert!(calls >= 100_000, "{calls} calls");
     assert_eq!(kinds.len(), 8, "every verdict was reached: {kinds:?}");
+}
+
+#[test]
+fn numbers_of_a_small_trunk_are_found_without_the_others() {
+    let trunk = |id, numbers: Vec<String>| {
+        Event::InboundTrunkCreated(Arc::new(InboundTrunk {
+            id: TrunkId::from_random(id),
+            stamps: Stamps::default(),
+            spec: InboundTrunkSpec {
+                numbers: numbers.iter().map(|text| PhoneNumber::new(text)).collect(),
+                ..InboundTrunkSpec::default()
+            },
+        }))
+    };
+    let many = (0..500).map(|index| format!("+4930{index:03}")).collect();
+    let few = vec!["+493049*".to_owned(), "4940100".to_owned()];
+    let catalog = ProjectCatalog::default().assuming(&[trunk(1, many), trunk(2, few)]);
+    let routing = Routing::new(Arc::default(), Arc::new(Matcher::new())).with_catalog(catalog);
+    let mut projection = Projection::default();
+    let index = projection.follow(routing.catalog(), NumberIndex::update);
+    let directory = NumberDirectory::new(&routing, index);
+    let small = TrunkId::from_random(2);
+
+    // The block, the ten numbers in it, and the single number.
+    assert_eq!(directory.numbers("", small.as_str(), "").count(), 12);
+    let last = Vec::from_iter(directory.numbers("", small.as_str(), "+4930499"));
+    assert_eq!(last, ["+4930499", "+4940100"].map(Arc::from));
 }
 
 /// Random numbers, mostly behind so many others that the object is indexed through a stub.

@@ -6,7 +6,7 @@ use tandem_model::{
     CountryRoute, Destination, InboundTrunk, OutboundTrunk, PhoneNumber, RouteSet, TrunkId,
 };
 
-use super::changed_keys;
+use crate::change::changed_keys;
 use crate::{Object, ObjectId, ProjectCatalog};
 
 impl ProjectCatalog {

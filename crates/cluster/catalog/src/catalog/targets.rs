@@ -7,6 +7,8 @@ use tandem_model::{
 };
 
 use super::ProjectCatalog;
+use super::lookup::Key;
+use super::names::NamedKind;
 use crate::hash_index::{HashIndex, hash_of};
 
 /// Why a call cannot continue at a name. The text tells the user what to do.
@@ -23,14 +25,11 @@ pub enum InvalidTarget {
     ForwardsToDialled,
 }
 
-/// Finds rules by their own names, and by the names in their targets.
+/// Finds rules by the names in their targets.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub(super) struct RuleNames {
-    own: HashIndex<DispatchRuleId>,
-    of_targets: HashIndex<DispatchRuleId>,
-}
+pub(super) struct TargetIndex(HashIndex<DispatchRuleId>);
 
-impl RuleNames {
+impl TargetIndex {
     pub(super) fn replace(&mut self, before: Option<&DispatchRule>, now: Option<&DispatchRule>) {
         if let Some(rule) = before {
             self.change(rule, HashIndex::remove);
@@ -45,12 +44,8 @@ impl RuleNames {
         rule: &DispatchRule,
         change: fn(&mut HashIndex<DispatchRuleId>, u64, &DispatchRuleId),
     ) {
-        let name = rule.spec.name.trim();
-        if !name.is_empty() {
-            change(&mut self.own, hash_of(&name), &rule.id);
-        }
         for (_, target) in rule_targets(&rule.spec) {
-            change(&mut self.of_targets, hash_of(&&*target), &rule.id);
+            change(&mut self.0, hash_of(&&*target), &rule.id);
         }
     }
 }
@@ -67,11 +62,8 @@ impl ProjectCatalog {
             .and_then(|id| self.dispatch_rule(&id))
             .filter(is_inbound);
         let mut by_name = self
-            .rule_names
-            .own
-            .get(hash_of(&name))
-            .filter_map(|id| self.dispatch_rule(id))
-            .filter(|rule| rule.spec.name.trim() == name)
+            .rules_at(&Key::name(NamedKind::DispatchRule.as_str(), name))
+            .filter(|rule| !name.is_empty() && rule.spec.name.trim() == name)
             .filter(is_inbound);
         let rule = match by_id {
             Some(rule) => rule,
@@ -101,7 +93,7 @@ impl ProjectCatalog {
     ) -> impl Iterator<Item = &'a Arc<DispatchRule>> {
         [rule.spec.name.trim(), rule.id.as_str()]
             .into_iter()
-            .flat_map(|name| self.rule_names.of_targets.get(hash_of(&name)))
+            .flat_map(|name| self.rule_targets.0.get(hash_of(&name)))
             .filter_map(|id| self.dispatch_rule(id))
     }
 }

@@ -118,6 +118,7 @@ proptest! {
         assert_eq!(own.inbound_numbers, rebuilt.inbound_numbers);
         assert_eq!(own.outbound_numbers, rebuilt.outbound_numbers);
         assert_eq!(own.rule_numbers, rebuilt.rule_numbers);
+        assert_eq!(own.lookup, rebuilt.lookup);
         assert_eq!(own.reserved, rebuilt.reserved);
         for number in ENTRIES.iter().chain(&["+4940100", "+4950105", "+4950115", "+4950125"]) {
             assert_eq!(cluster.projects().of_number(number), rebuilt_cluster.projects().of_number(number));

@@ -10,7 +10,7 @@ use crate::home_country::limit_to_home;
 use crate::object::stamps;
 use crate::route_graph::in_use;
 use crate::validate::check_account;
-use crate::{AccountUpdate, Event, Object, ProjectCatalog, Refusal, texts};
+use crate::{AccountUpdate, Event, ProjectCatalog, Refusal, texts};
 
 pub(super) fn create(
     catalog: &ProjectCatalog,
@@ -104,9 +104,12 @@ fn find<'a>(catalog: &'a ProjectCatalog, id: &AccountId) -> Result<&'a Arc<Accou
 
 /// Refuses to delete the outbound trunk of an account, whose emergency calls would then fail unnoticed.
 pub(super) fn check_trunk_unused(catalog: &ProjectCatalog, id: &TrunkId) -> Result<(), Refusal> {
-    let mut accounts = catalog.accounts().iter();
-    match accounts.find(|account| account.spec.options().outbound_trunk.as_ref() == Some(id)) {
-        Some(account) => Err(in_use(&Object::Account(Arc::clone(account)), id)),
+    let uses_trunk = |account: &Account| account.spec.options().outbound_trunk.as_ref() == Some(id);
+    match catalog
+        .users_of(id.as_str())
+        .find(|user| user.as_account().is_some_and(uses_trunk))
+    {
+        Some(account) => Err(in_use(&account, id)),
         None => Ok(()),
     }
 }

@@ -49,7 +49,7 @@ pub(super) fn replace(
 
 pub(super) fn delete(catalog: &ProjectCatalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> {
     find(catalog, id)?;
-    let mut objects = catalog.objects();
+    let mut objects = catalog.users_of(id.as_str());
     match objects.find(|object| object.outbound_references().contains(&id.as_str())) {
         Some(user) => Err(in_use(&user, id)),
         None => Ok(vec![Event::RouteSetDeleted(id.clone())]),

@@ -4,6 +4,7 @@ mod api_keys;
 mod conflicts;
 mod joining;
 mod lending;
+mod lookups;
 mod model;
 mod route_sets;
 mod routes;

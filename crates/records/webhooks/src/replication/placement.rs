@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tandem_catalog::{ClusterCatalog, ProjectCatalog};
+use tandem_catalog::{ClusterCatalog, Object, ProjectCatalog, Property};
 use tandem_model::{Region, Residency};
 use tandem_replicas::{Candidate, Candidates};
 
@@ -54,8 +54,15 @@ impl Distance {
 pub(super) fn residency_of_events(catalog: &ClusterCatalog, region: Option<&Region>) -> Residency {
     let restrictions = |own: &ProjectCatalog| {
         let routes = own.country_routes().map(|route| route.spec.residency());
-        let trunks = own.inbound_trunks().map(|trunk| trunk.residency());
-        let rules = own.dispatch_rules().map(|rule| rule.residency());
+        let trunks = own.objects_with(Property::Restricted).filter_map(|object| {
+            let Object::InboundTrunk(trunk) = object else {
+                return None;
+            };
+            Some(trunk.residency())
+        });
+        let rules = own
+            .rules_with(Property::Restricted)
+            .map(|rule| rule.residency());
         Vec::from_iter(
             routes
                 .chain(trunks)
