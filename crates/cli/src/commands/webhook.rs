@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Args;
 use tandem_wire::admin::object::Kind;
 use tandem_wire::admin::{
-    ApplyRequest, DeleteWebhookRequest, Draft, ExportRequest, ListWebhookEventsRequest, Object,
+    ApplyRequest, DeleteWebhookRequest, Draft, GetObjectsRequest, ListWebhookEventsRequest, Object,
     ResendWebhookEventsRequest, Webhook, WebhookEvent, WebhookEventFilter,
 };
 use tandem_wire::document::Section;
@@ -220,16 +220,26 @@ fn without_draft(mut error: ClientError) -> ClientError {
     error
 }
 
-/// The admin service has no list of receivers, so they are taken from an export.
+/// The admin service has no list of receivers, so they are taken from the objects of the present revision.
 fn receivers(client: &Client) -> Result<Received<Vec<Received<Webhook>>>, CliError> {
-    let export = client.call(&methods::EXPORT, &ExportRequest::default())?;
+    let mut request = GetObjectsRequest {
+        kind: Section::WEBHOOKS.kind.to_owned(),
+        ..GetObjectsRequest::default()
+    };
     let mut webhooks = Vec::new();
-    for object in field!(export.objects).into_items() {
-        if let Some(Kind::Webhook(webhook)) = &object.kind {
-            webhooks.push(object.child(Section::WEBHOOKS.kind, webhook.clone()));
+    loop {
+        let page = client.call(&methods::GET_OBJECTS, &request)?;
+        request.at = page.revision.to_string();
+        request.page_token.clone_from(&page.next_page_token);
+        for object in field!(page.objects).into_items() {
+            if let Some(Kind::Webhook(webhook)) = &object.kind {
+                webhooks.push(object.child(Section::WEBHOOKS.kind, webhook.clone()));
+            }
+        }
+        if request.page_token.is_empty() {
+            return Ok(Received::list("items", webhooks));
         }
     }
-    Ok(Received::list("items", webhooks))
 }
 
 fn show_event(id: &str, common: &Common, out: &mut dyn Write) -> Result<(), CliError> {

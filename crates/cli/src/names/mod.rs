@@ -1,17 +1,17 @@
-//! Finds the id of an object that the user has called by its name. The API takes only ids.
+//! Finds the id of an object that the user has called by its name. The node looks the name up, and all other methods take only ids.
 //!
 //! An argument that names an object is a [`NameOrId`], whose text only [`Named`] can read. Options that become the fields of
 //! a document are resolved with those of its file, by [`identify_fields`]. A test checks that each argument takes one of these
 //! ways.
 
 mod fields;
-mod list;
+mod kind;
 
 use tandem_model::ACCOUNTS_TRUNK;
-use tandem_wire::admin::ListHistoryRequest;
+use tandem_wire::admin::{ListHistoryRequest, ObjectName, ResolveNameRequest};
 
 pub(crate) use self::fields::{has_reference, identify_fields};
-use self::list::{Entry, List};
+use self::kind::Kind;
 use crate::CliError;
 use crate::client::{Client, ClientError, Connection, methods};
 use crate::style::Style;
@@ -33,65 +33,65 @@ impl From<String> for NameOrId {
 /// The objects that an argument may name.
 pub(crate) struct Named {
     noun: &'static str,
-    lists: &'static [List],
-    /// Whether a name in an earlier list hides the same name in a later one. Otherwise such a name is ambiguous.
+    kinds: &'static [Kind],
+    /// Whether a name of an earlier kind hides the same name of a later one. Otherwise such a name is ambiguous.
     is_ordered: bool,
 }
 
 /// The result of a search.
 enum Found {
     Id(String),
-    /// Has the objects that exist.
-    Nothing(Vec<Entry>),
+    /// Has the most similar names.
+    Nothing(Vec<String>),
 }
 
 impl Named {
     /// Trunks of both directions.
-    pub(crate) const TRUNK: Self = Self::new("trunk", &[List::INBOUND, List::OUTBOUND]);
-    pub(crate) const INBOUND_TRUNK: Self = Self::new("inbound trunk", &[List::INBOUND]);
-    pub(crate) const OUTBOUND_TRUNK: Self = Self::new("outbound trunk", &[List::OUTBOUND]);
-    pub(crate) const ROUTE_SET: Self = Self::new("route set", &[List::ROUTE_SETS]);
-    pub(crate) const RULE: Self = Self::new("dispatch rule", &[List::RULES]);
-    pub(crate) const ACCOUNT: Self = Self::new("account", &[List::ACCOUNTS]);
-    pub(crate) const KEY: Self = Self::new("API key", &[List::KEYS]);
-    pub(crate) const WEBHOOK: Self = Self::new("webhook", &[List::WEBHOOKS]);
+    pub(crate) const TRUNK: Self = Self::new("trunk", &[Kind::INBOUND, Kind::OUTBOUND]);
+    pub(crate) const INBOUND_TRUNK: Self = Self::new("inbound trunk", &[Kind::INBOUND]);
+    pub(crate) const OUTBOUND_TRUNK: Self = Self::new("outbound trunk", &[Kind::OUTBOUND]);
+    pub(crate) const ROUTE_SET: Self = Self::new("route set", &[Kind::ROUTE_SETS]);
+    pub(crate) const RULE: Self = Self::new("dispatch rule", &[Kind::RULES]);
+    pub(crate) const ACCOUNT: Self = Self::new("account", &[Kind::ACCOUNTS]);
+    pub(crate) const KEY: Self = Self::new("API key", &[Kind::KEYS]);
+    pub(crate) const WEBHOOK: Self = Self::new("webhook", &[Kind::WEBHOOKS]);
 
     /// Trunks of both directions, and route sets.
     pub(crate) const CARRIER: Self = Self::new(
         "trunk or route set",
-        &[List::INBOUND, List::OUTBOUND, List::ROUTE_SETS],
+        &[Kind::INBOUND, Kind::OUTBOUND, Kind::ROUTE_SETS],
     );
 
     /// Trunks, route sets, rules and accounts.
     pub(crate) const OBJECT: Self = Self::new(
         "object",
         &[
-            List::INBOUND,
-            List::OUTBOUND,
-            List::ROUTE_SETS,
-            List::RULES,
-            List::ACCOUNTS,
+            Kind::INBOUND,
+            Kind::OUTBOUND,
+            Kind::ROUTE_SETS,
+            Kind::RULES,
+            Kind::ACCOUNTS,
         ],
     );
 
     /// The ways over which a call can leave.
     pub(crate) const OUTBOUND_TARGET: Self = Self {
         noun: "outbound trunk or route set",
-        lists: &[List::OUTBOUND, List::ROUTE_SETS],
+        kinds: &[Kind::OUTBOUND, Kind::ROUTE_SETS],
         is_ordered: true,
     };
 
     /// The trunks to which a key or token is limited. Inbound ones count for transfers.
     pub(crate) const ALLOWED_TRUNK: Self = Self {
         noun: "trunk or route set",
-        lists: &[List::OUTBOUND, List::ROUTE_SETS, List::INBOUND],
+        kinds: &[Kind::OUTBOUND, Kind::ROUTE_SETS, Kind::INBOUND],
         is_ordered: true,
     };
 
-    const fn new(noun: &'static str, lists: &'static [List]) -> Self {
+    const fn new(noun: &'static str, kinds: &'static [Kind]) -> Self {
         Self {
             noun,
-            lists,
+            kinds,
             is_ordered: false,
         }
     }
@@ -123,9 +123,9 @@ impl Named {
             {
                 Ok(text.clone())
             }
-            Found::Nothing(entries) => Err(CliError::not_found(
-                self.no_match(text, &entries),
-                self.lists[0].command,
+            Found::Nothing(similar) => Err(CliError::not_found(
+                self.no_match(text, &similar),
+                self.kinds[0].command,
             )),
         }
     }
@@ -139,7 +139,7 @@ impl Named {
         names.iter().map(|name| self.id(connection, name)).collect()
     }
 
-    /// Like [`Self::id`], but an unknown text is returned as it is, for a request that takes more than the lists show.
+    /// Like [`Self::id`], but an unknown text is returned as it is, for a request that takes more than the node can look up.
     pub(crate) fn id_or_text(
         &self,
         connection: &Connection,
@@ -147,7 +147,7 @@ impl Named {
     ) -> Result<String, CliError> {
         match self.find(connection, text) {
             Ok(Found::Id(id)) => Ok(id),
-            // The request itself may succeed, and a failed list must not keep a leaked key from being revoked.
+            // The request itself may succeed, and a failed look-up must not keep a leaked key from being revoked.
             Ok(Found::Nothing(_)) | Err(CliError::Client(_)) => Ok(text.clone()),
             Err(ambiguous) => Err(ambiguous),
         }
@@ -171,7 +171,7 @@ impl Named {
         }
     }
 
-    /// Like [`Self::id`], for a filter of calls; empty without a name. The lists lack the objects of other projects.
+    /// Like [`Self::id`], for a filter of calls; empty without a name. A look-up does not find the objects of other projects.
     pub(crate) fn id_in_records(
         &self,
         connection: &Connection,
@@ -198,8 +198,8 @@ impl Named {
         }
         match self.find(connection, text)? {
             Found::Id(id) => Ok(id),
-            Found::Nothing(entries) => Err(CliError::not_found(
-                self.no_match(text, &entries),
+            Found::Nothing(similar) => Err(CliError::not_found(
+                self.no_match(text, &similar),
                 "tandem history",
             )),
         }
@@ -207,63 +207,81 @@ impl Named {
 
     /// Whether a text needs no look-up, because it is empty or has the form of generated ids.
     fn is_id(&self, text: &str) -> bool {
-        text.is_empty() || self.lists.iter().any(|list| list.is_generated_id(text))
+        text.is_empty() || self.kinds.iter().any(|kind| kind.is_generated_id(text))
     }
 
     fn find(&self, connection: &Connection, text: &str) -> Result<Found, CliError> {
         if self.is_id(text) {
             return Ok(Found::Id(text.to_owned()));
         }
-        let client = Client::new(connection)?;
-        let mut entries = Vec::new();
-        for list in self.lists {
-            entries.extend(list.fetch(&client, text)?);
-            // Ids from `tandem apply` need no prefix, and must keep their meaning when another object takes one as its name.
-            if entries.iter().any(|entry| entry.id == text) {
-                return Ok(Found::Id(text.to_owned()));
+        let request = ResolveNameRequest {
+            text: text.to_owned(),
+            kinds: self.kinds.iter().map(|kind| kind.name.to_owned()).collect(),
+        };
+        let found = match Client::new(connection)?.call(&methods::RESOLVE_NAME, &request) {
+            // A node of release 0.4.0 resolves no names, but ids from `tandem apply` must still work there.
+            Err(ClientError::Refused { code, .. }) if code == "bad_route" => {
+                return has_been_id(connection, "", text)?
+                    .then(|| Found::Id(text.to_owned()))
+                    .ok_or_else(|| unresolvable(text));
             }
-        }
-        let mut named: Vec<_> = entries.iter().filter(|entry| entry.name == text).collect();
+            found => found?,
+        };
+        let mut named: Vec<_> = found.matches.iter().collect();
         if let Some(first) = named.first().copied().filter(|_| self.is_ordered) {
             named.retain(|entry| entry.kind == first.kind);
         }
         match named[..] {
-            [] => Ok(Found::Nothing(entries)),
+            [] => Ok(Found::Nothing(found.similar.clone())),
             [only] => Ok(Found::Id(only.id.clone())),
-            _ => Err(ambiguous(text, &named)),
+            _ => Err(self.ambiguous(text, &named)),
         }
     }
 
-    fn no_match(&self, text: &str, entries: &[Entry]) -> String {
+    fn no_match(&self, text: &str, similar: &[String]) -> String {
         let problem = format!("no {} has the id or name {text:?}", self.noun);
-        let mut labels: Vec<_> = entries.iter().map(Entry::label).collect();
-        if labels.is_empty() {
+        if similar.is_empty() {
             return problem;
         }
-        labels.sort_by_cached_key(|label| (strsim::damerau_levenshtein(label, text), *label));
-        labels.dedup();
-        labels.truncate(MAX_CANDIDATES);
+        let labels: Vec<_> = similar.iter().map(String::as_str).collect();
         // A name must not manipulate the terminal.
         format!(
             "{problem}: {}",
             suggest(text, &labels).replace(char::is_control, " ")
         )
     }
+
+    fn ambiguous(&self, text: &str, named: &[&ObjectName]) -> CliError {
+        let noun = |name: &str| {
+            let kind = self.kinds.iter().find(|kind| kind.name == name);
+            kind.map_or(self.noun, |kind| kind.noun)
+        };
+        let candidates: Vec<_> = named
+            .iter()
+            .take(MAX_CANDIDATES)
+            .map(|entry| format!("{} {}", noun(&entry.kind), entry.id))
+            .collect();
+        CliError::new(
+            format!(
+                "several objects have the name {text:?}: {}",
+                candidates.join(", ")
+            ),
+            "write the id",
+        )
+    }
 }
 
-fn ambiguous(text: &str, named: &[&Entry]) -> CliError {
-    let candidates: Vec<_> = named
-        .iter()
-        .take(MAX_CANDIDATES)
-        .map(|entry| format!("{} {}", entry.kind, entry.id))
-        .collect();
-    CliError::new(
-        format!(
-            "several objects have the name {text:?}: {}",
-            candidates.join(", ")
-        ),
-        "write the id",
-    )
+fn unresolvable(text: &str) -> CliError {
+    CliError::Client(ClientError::Refused {
+        code: "unimplemented".to_owned(),
+        message: format!("this node's release cannot look up the name {text:?}"),
+        is_conflict: false,
+        meta: [(
+            "remedy".to_owned(),
+            "write the id, or ask a node that is upgraded".to_owned(),
+        )]
+        .into(),
+    })
 }
 
 /// Whether the history has an object with this id. An empty `kind` stands for all kinds.
