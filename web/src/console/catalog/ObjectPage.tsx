@@ -20,7 +20,8 @@ import {Facts, Page, Table, type Column} from "../ui/layout";
 import {destinationOf} from "./destination";
 import {INBOUND_TRUNK, objectLink, type Kind} from "./kinds";
 import {loadLent} from "./lent";
-import {flatten, loadObject, titleOf, useTrunkNames} from "./objects";
+import {useNamesOfTrunks} from "./names";
+import {flatten, loadObject, titleOf} from "./objects";
 import {Targets, TryNumber} from "./RouteSet";
 import {OTHER_ATTRIBUTES, isWithin} from "./setting";
 import {DestinationView, showSetting} from "./values";
@@ -72,7 +73,7 @@ function Health({id}: {id: string}) {
 }
 
 function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
-  const trunks = useTrunkNames(kind);
+  const trunks = useNamesOfTrunks(object.dispatch_rule?.trunk_ids?.slice(0, MAX_LIST_VALUES) ?? []);
   const settings = kind.settings.filter((setting) => setting !== OTHER_ATTRIBUTES);
   const destination = object.dispatch_rule && <DestinationView destination={destinationOf(object.dispatch_rule)} />;
   const known = settings.map((setting) => [setting.label, showSetting(kind, object, setting, trunks, MAX_LIST_VALUES)]);

@@ -8,6 +8,7 @@ import {useAction} from "../api/query";
 import {PlanView} from "../calls/PlanView";
 import {Failure} from "../ui/feedback";
 import {Table, type Column} from "../ui/layout";
+import {useOutboundTargetsWithIds} from "./names";
 import {TrunkLink} from "./ObjectLink";
 import {useOutboundTargets} from "./objects";
 import {fromRows, toRows, type TargetRow} from "./targets";
@@ -17,7 +18,7 @@ const PERCENT = new Intl.NumberFormat("en", {style: "percent"});
 const toNumber = (text: string) => (/\d/.test(text) ? Number(text.replace(/\D/g, "")) : undefined);
 
 export function Targets({routes}: {routes: Settings[]}) {
-  const trunks = useOutboundTargets();
+  const trunks = useOutboundTargetsWithIds(toRows(routes).map(({trunk_id = ""}) => trunk_id));
   const columns: Column<TargetRow>[] = [
     {title: "Prefix", cell: ({prefix}) => prefix || "Default"},
     {title: "Trunk or set", cell: ({trunk_id = ""}) => <TrunkLink id={trunk_id} trunks={trunks} />},
@@ -32,9 +33,10 @@ export function Targets({routes}: {routes: Settings[]}) {
 }
 
 export function TryNumber({id}: {id: string}) {
-  const trunks = useOutboundTargets();
   const [to, setTo] = useState("");
   const action = useAction(() => admin("ExplainRouteSet", {route_set_id: id, to}));
+  const choices = action.data?.choices ?? [];
+  const trunks = useOutboundTargetsWithIds(choices.flatMap(({trunk_id, route_set_id}) => [trunk_id, route_set_id]));
   const columns: Column<RouteChoice>[] = [
     {
       title: "Trunk or set",

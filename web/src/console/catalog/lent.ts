@@ -18,8 +18,10 @@ export interface Carrier {
   name: string;
 }
 
-async function listCarriers(kind: Kind): Promise<Carrier[]> {
-  const {items} = (await request<{items: Settings[]}>(LIST_METHODS[kind.name], {})).message;
+async function listCarriers(kind: Kind, ids: string[]): Promise<Carrier[]> {
+  // Route sets are few, and their list has no filter.
+  const filter = kind.name === "route_set" ? {} : {trunk_ids: ids};
+  const {items} = (await request<{items: Settings[]}>(LIST_METHODS[kind.name], filter)).message;
   return items.map(({[kind.idField]: id, name}) => ({id, kind, name: name || id}));
 }
 
@@ -29,6 +31,6 @@ export async function loadLent(kinds: Kind[]) {
   if (holder.value.project === DEFAULT_PROJECT || lendable.length === 0) return [];
   const {carriers} = await admin("GetProject", {});
   if (carriers.length === 0) return [];
-  const listed = await Promise.all(lendable.map(listCarriers));
+  const listed = await Promise.all(lendable.map((kind) => listCarriers(kind, carriers)));
   return listed.flat().filter(({id}) => carriers.includes(id));
 }

@@ -83,11 +83,11 @@ export type TrunkNames = Map<string, string>;
 export function useTrunkNames(kind: Kind): TrunkNames {
   const isNeeded = kind.settings.some(({type}) => type === "trunks");
   const trunks = useById(isNeeded ? [INBOUND_TRUNK] : []);
-  return useMemo(
-    () => new Map([...trunks].map(([id, {name}]) => [id, name])).set(ACCOUNTS_TRUNK, "SIP accounts"),
-    [trunks],
-  );
+  return useMemo(() => namesOf(trunks), [trunks]);
 }
+
+export const namesOf = (trunks: Map<string, Carrier>): TrunkNames =>
+  new Map([...trunks].map(([id, {name}]) => [id, name])).set(ACCOUNTS_TRUNK, "SIP accounts");
 
 async function loadOwn(kind: Kind): Promise<Carrier[]> {
   const objects = await loadObjects(kind);

@@ -5,8 +5,9 @@ import {greetingOf} from "../rules/voicemail";
 import {abridged, capitalized} from "../ui/format";
 import {DESTINATIONS, ROOM_MODES, roomOf, usesRoom, type DestinationKind} from "./destination";
 import {valueOf, type Kind} from "./kinds";
+import {useOutboundTargetsWithIds} from "./names";
 import {TrunkLink} from "./ObjectLink";
-import {useOutboundTargets, type TrunkNames} from "./objects";
+import type {TrunkNames} from "./objects";
 import type {Setting} from "./setting";
 
 export function DestinationView({destination: {kind, target, callback_url}}: {destination: RuleDestination}) {
@@ -21,7 +22,7 @@ export function DestinationView({destination: {kind, target, callback_url}}: {de
   );
 }
 
-const OutboundTarget = ({id}: {id: string}) => <TrunkLink id={id} trunks={useOutboundTargets()} />;
+const OutboundTarget = ({id}: {id: string}) => <TrunkLink id={id} trunks={useOutboundTargetsWithIds([id])} />;
 
 function showTarget(target: string) {
   const {kind, name} = parseTarget(target);

@@ -5,8 +5,9 @@ import {useQuery} from "../api/query";
 import {isOtherProject} from "../api/session";
 import {destinationOf} from "../catalog/destination";
 import {DISPATCH_RULE} from "../catalog/kinds";
+import {loadTargets} from "../catalog/names";
 import {ObjectLink} from "../catalog/ObjectLink";
-import {loadObject, loadObjects} from "../catalog/objects";
+import {loadObject} from "../catalog/objects";
 import {DestinationView} from "../catalog/values";
 import {capitalized} from "../ui/format";
 import {branchesOf, captionOf, linksFrom, type Branch} from "./links";
@@ -78,7 +79,7 @@ export function PathPicture({links, has_more_links, ...first}: Stop & {links: Ru
 }
 
 function RulePathCard({rule}: {rule: Settings}) {
-  const rules = useQuery("revision", () => loadObjects(DISPATCH_RULE)).data?.map(({dispatch_rule}) => dispatch_rule);
+  const rules = useQuery("revision", () => loadTargets(rule), [rule]).data;
   return (
     <Card title="Where its calls go">
       {rules && (
