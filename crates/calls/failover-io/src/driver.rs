@@ -18,7 +18,7 @@ use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep, sleep_until};
 
 use crate::members::members;
-use crate::writer::BATCH_PAUSE;
+use crate::writer::{BATCH_PAUSE, is_busy};
 use crate::{Replication, Resume, client, protection};
 
 /// How often the members are read without a change of their liveness. They may have joined, left or begun to drain.
@@ -75,6 +75,7 @@ impl Driver {
     pub(crate) async fn run(mut self, stopping: CancellationToken) {
         let mut liveness = self.replication.nodes().watch_liveness();
         let mut gives_up_at = None;
+        let mut pauses_first = false;
         let backlog = Arc::clone(&self.replication.copies().backlogs().driver);
         loop {
             backlog.begin_batch();
@@ -85,7 +86,11 @@ impl Driver {
             {
                 return;
             }
-            let batch_ends_at = Instant::now() + BATCH_PAUSE;
+            let stepped_at = Instant::now();
+            let batch_ends_at = stepped_at + BATCH_PAUSE;
+            if pauses_first {
+                sleep_until(batch_ends_at.into()).await;
+            }
             tokio::select! {
                 Some(reply) = self.requests.join_next() => self.handle_reply(reply),
                 () = self.replication.copies().changed() => {}
@@ -94,7 +99,10 @@ impl Driver {
                 () = stopping.cancelled(), if gives_up_at.is_none() => gives_up_at = Some(Instant::now() + FLUSH_TIMEOUT),
             }
             // Changes that come meanwhile share a batch.
-            sleep_until(batch_ends_at.into()).await;
+            if !pauses_first {
+                sleep_until(batch_ends_at.into()).await;
+            }
+            pauses_first = is_busy(stepped_at);
             // Under load another branch is always ready too, and may have won.
             if liveness.has_changed().unwrap_or(false) {
                 liveness.mark_unchanged();

@@ -16,11 +16,19 @@ use crate::{CallCopies, Replication};
 /// The least time between two batches for the disk or for a standby. Short, because a crash in this time loses the end
 /// of a call.
 pub(crate) const BATCH_PAUSE: Duration = Duration::from_millis(5);
+/// Batches that follow each other within this time count as a steady stream of changes: see [`is_busy`].
+const BUSY_INTERVAL: Duration = Duration::from_millis(7);
 /// The most time between two writes while calls last, and the pause after a failure.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);
 /// That of the SIP threads. They would otherwise answer calls, or wait for the lock of the copies, while this thread waits
 /// for a processor.
 const NICENESS: i32 = -15;
+
+/// Whether the next change has come soon after the batch that began at this time. The worker then takes its next pause before it
+/// waits for a change, and not afterwards. That halves its wake-ups, and the SIP threads need no system call for them.
+pub(crate) fn is_busy(batch_began: Instant) -> bool {
+    batch_began.elapsed() < BUSY_INTERVAL
+}
 
 /// Runs until `stopping` is cancelled, and then writes the last changes.
 /// The writer has a thread of its own, because a task would wake three threads for each batch.
@@ -61,6 +69,7 @@ pub(crate) fn write_changes(
     let backlog = &copies.backlogs().writer;
     let purges = copies.purges();
     let mut has_failed = false;
+    let mut pauses_first = false;
     loop {
         let is_stopping = stopping.is_cancelled();
         let written_at = Instant::now();
@@ -85,6 +94,10 @@ pub(crate) fn write_changes(
         if is_stopping && (has_failed || copies.protocol().is_disk_up_to_date()) {
             return;
         }
+        let pause = || sleep(BATCH_PAUSE.saturating_sub(written_at.elapsed()));
+        if pauses_first {
+            pause();
+        }
         while !stopping.is_cancelled() {
             backlog.begin_batch();
             if !has_failed && !copies.protocol().is_disk_up_to_date() {
@@ -102,6 +115,7 @@ pub(crate) fn write_changes(
                 Some(due) => park_timeout(due.saturating_duration_since(Instant::now())),
             }
         }
-        sleep(BATCH_PAUSE.saturating_sub(written_at.elapsed()));
+        pauses_first = is_busy(written_at);
+        pause();
     }
 }
