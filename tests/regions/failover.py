@@ -49,6 +49,8 @@ def paused_host():
         owner.resume()
         until("the owner drops the calls that have moved", lambda: owner.metric('tandem_failover_copies{holder="owner"}') == 2)
         assert (moving.gateways(), staying.gateways()) == ({standby.ip}, {owner.ip})
+        until("the standby gives the other calls back", lambda: standby.metric("tandem_calls_active") == 2)
+        assert not standby.metric("tandem_calls_ended_total"), "a failed take-over counts as the end of a call"
 
         for callers in moving, staying:
             callers.hang_up()

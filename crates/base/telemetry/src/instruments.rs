@@ -140,15 +140,25 @@ pub fn call_answered(after: Duration) {
 
 /// Records the end of a call after [`call_began`].
 pub fn call_ended(reason: &'static str, status: u16) {
-    cached!(Gauge, gauge!(metric::CALLS_ACTIVE)).decrement(1.0);
+    call_withdrawn();
     match (reason, status) {
         ("caller-hangup", 200) => cached!(
             Counter,
             counter!(metric::CALLS_ENDED, "reason" => "caller-hangup", "status" => "200")
         )
         .increment(1),
+        ("other-party-hangup", 200) => cached!(
+            Counter,
+            counter!(metric::CALLS_ENDED, "reason" => "other-party-hangup", "status" => "200")
+        )
+        .increment(1),
         _ => call_refused(reason, status),
     }
+}
+
+/// Undoes [`call_began`] for a call that this node has tried to take from another one, and has never carried.
+pub fn call_withdrawn() {
+    cached!(Gauge, gauge!(metric::CALLS_ACTIVE)).decrement(1.0);
 }
 
 /// Records a call that was refused before it began.

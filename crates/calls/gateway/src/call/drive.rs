@@ -169,13 +169,14 @@ impl LiveCall {
             next_hop::look_up(&mut self.sip(), cx.node());
             self.peer
                 .identify_phone(self.side.dialog(), &self.info, None, cx.services);
-            // The saved copy still shows the call as ringing, so a node that took over now would end it.
-            if self.failover.is_saved_as_ringing() {
-                save::save_answer(self, cx);
-            }
         }
-        self.save_soon(cx.failover, cx.services, cx.now);
         self.follow_hold(cx);
+        // Before `save_answer`, which may make this later save needless.
+        self.save_soon(cx.failover, cx.services, cx.now);
+        // The saved copy still shows the call as ringing, so a node that took over now would end it.
+        if self.is_answered() && self.failover.is_saved_as_ringing() {
+            save::save_answer(self, cx);
+        }
         self.set_timer(cx);
     }
 
@@ -543,7 +544,12 @@ impl LiveCall {
 
     /// Adds the end of the call to the metrics, its spans and its trace.
     fn measure_end(&mut self, reason: ReasonCode, report: Option<LegReport>, services: &Services) {
-        instruments::call_ended(reason.code(), self.final_status);
+        let is_attempt = self.failover.is_attempt() || self.is_arriving();
+        if is_attempt && !self.reports_end(reason) {
+            instruments::call_withdrawn();
+        } else {
+            instruments::call_ended(reason.code(), self.final_status);
+        }
         if let Some((report, mos)) = report.and_then(|report| Some((report, report.mos()?))) {
             instruments::call_jitter(std::time::Duration::from_micros(report.jitter_us));
             instruments::call_mos(mos);
@@ -553,6 +559,17 @@ impl LiveCall {
         }
         self.spans.ended(self.final_status, reason, report.as_ref());
         trace::ended(self.side.sip_call_id(), report.as_ref(), services);
+    }
+
+    /// A call that was taken over goes on at the other node, so its end is not reported here.
+    fn reports_end(&self, reason: ReasonCode) -> bool {
+        reason != ReasonCode::TakenOver
+            && !self.is_arriving()
+            && !self.failover.is_reported_elsewhere()
+    }
+
+    fn is_arriving(&self) -> bool {
+        matches!(&self.side, Side::Outbound(outbound) if outbound.is_arriving())
     }
 
     fn end_record(
@@ -565,9 +582,7 @@ impl LiveCall {
         let now = self.parts.details.note_end();
         let calls = cx.services.plane.calls();
         let is_flood = cx.edge.shares().remove(self.slot, Instant::now());
-        // A call that was taken over goes on at the other node, so its end is not reported here.
-        let is_arriving = matches!(&self.side, Side::Outbound(outbound) if outbound.is_arriving());
-        if reason == ReasonCode::TakenOver || is_arriving || self.failover.is_reported_elsewhere() {
+        if !self.reports_end(reason) {
             calls.hand_over(&id);
             return cx.calls.forget_ended(&id);
         }

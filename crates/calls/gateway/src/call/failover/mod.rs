@@ -100,6 +100,8 @@ pub(super) struct CallFailover {
     has_moved: bool,
     /// Present until the peer has moved to this process.
     take_over: Option<Box<TakeOver>>,
+    /// Whether the call is restored, and its peer has never moved here. Unlike `take_over`, this outlasts the call's release.
+    is_attempt: bool,
     /// The room and the participant of a resumed call, until it enters that room.
     entry: Option<Box<Entry>>,
     /// The former state of that room, from which it continues if its node is lost too.
@@ -128,6 +130,7 @@ impl CallFailover {
             peer_media,
             has_moved: saved.has_moved,
             take_over: Some(Box::new(take_over)),
+            is_attempt: true,
             bridge: entry
                 .as_ref()
                 .and_then(|entry| RoomBridge::of(&entry.room, &entry.attributes, &saved.record.id))
@@ -178,6 +181,10 @@ impl CallFailover {
     /// Whether the peer has yet to move to this process.
     pub(super) fn is_resuming(&self) -> bool {
         self.take_over.is_some()
+    }
+
+    pub(super) fn is_attempt(&self) -> bool {
+        self.is_attempt
     }
 
     /// Whether the call has begun at another process.

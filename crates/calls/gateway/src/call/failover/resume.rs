@@ -279,6 +279,7 @@ pub(super) fn complete_take_over(call: &mut LiveCall, kind: Move, cx: &mut CallC
     call.media.trust_peer(call.peer.flow(), cx.services);
     call.media.with_leg(cx.services, Media::start);
     let take_over = call.failover.take_over.take();
+    call.failover.is_attempt = false;
     let owner = call.profile().call_owner();
     let budgets = call.profile().toll_policy(&owner, cx.services).budgets();
     cx.services.usage.resume(&call.id, &budgets);
