@@ -5,6 +5,7 @@
 
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use tandem_call::{Call, Input};
 use tandem_rooms::Restrictions;
 use tandem_sip_proto::DialogClient;
@@ -95,7 +96,7 @@ impl LiveCall {
     }
 
     /// The state of an answered call. `None` if it has no agreed media, or its participant was removed.
-    pub(super) fn save(&mut self, node: LocalNode<'_>, now: Instant) -> Option<SavedCall> {
+    pub(super) fn save(&mut self, node: LocalNode<'_>, now: Instant) -> Option<SavedCall<Bytes>> {
         let record = node.services.plane.calls().get(&self.id)?;
         let (entry, restrictions) = if self.participant.exists() {
             let (entry, restrictions) = self.participant.save(self.profile(), &record, node)?;
@@ -150,7 +151,7 @@ impl LiveCall {
         Some(SavedCall {
             dialog: side.dialog()?.save(),
             peer: peer.save(side, node)?,
-            request: side.request().cloned(),
+            request: side.encoded_request(),
             session: media.save()?,
             trust: media.trust(),
             entry,

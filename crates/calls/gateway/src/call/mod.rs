@@ -58,6 +58,7 @@ pub(crate) mod wait;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use bytes::Bytes;
 use tandem_call::{Call, InboundCall, OutboundCall};
 use tandem_model::{CallId, DispatchRule, InboundTrunk, ReasonCode, attribute};
 use tandem_outbound::OutboundRequest;
@@ -245,6 +246,14 @@ impl Side {
         match self {
             Self::Inbound(_) => None,
             Self::Outbound(outbound) => Some(outbound.request()),
+        }
+    }
+
+    /// [`Self::request`] as the call's copies have it.
+    fn encoded_request(&self) -> Option<Bytes> {
+        match self {
+            Self::Inbound(_) => None,
+            Self::Outbound(outbound) => Some(outbound.encoded_request()),
         }
     }
 

@@ -138,7 +138,7 @@ mod tests {
             pin: PinInput::NotAsked,
             is_private: false,
         });
-        let call = RingingCall {
+        let call: RingingCall = RingingCall {
             record,
             request: None,
             invites: Vec::new(),

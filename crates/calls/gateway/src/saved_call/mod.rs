@@ -36,8 +36,8 @@ pub(crate) const SKIPPED_REQUESTS: u32 = 1_000;
 /// The state from which another process continues an answered call.
 ///
 /// These fields are checked when a copy is read, or are needed before the call has a thread. All else is in `parts`. A
-/// time of day must be by the call's clock: see `clock.rs`.
-pub(crate) struct SavedCall {
+/// time of day must be by the call's clock: see `clock.rs`. A call that saves itself has its request encoded already.
+pub(crate) struct SavedCall<Request = OutboundRequest> {
     pub(crate) record: CallRecord,
     pub(crate) info: CallInfo,
     pub(crate) dialog: SavedDialog,
@@ -50,7 +50,7 @@ pub(crate) struct SavedCall {
     pub(crate) room: Option<Arc<SavedRoom>>,
     pub(crate) has_moved: bool,
     /// `None` for an inbound call.
-    pub(crate) request: Option<OutboundRequest>,
+    pub(crate) request: Option<Request>,
     /// The longest duration of the call, counted from the start time in its record.
     pub(crate) max_duration: Duration,
     pub(crate) peer: SavedPeer,
@@ -137,10 +137,10 @@ impl SavedCall {
 }
 
 /// The state with which another process ends a call that is not answered.
-pub(crate) struct RingingCall {
+pub(crate) struct RingingCall<Request = OutboundRequest> {
     pub(crate) record: CallRecord,
     /// `None` for an inbound call.
-    pub(crate) request: Option<OutboundRequest>,
+    pub(crate) request: Option<Request>,
     /// The caller's INVITE, or one of ours for each phone that rings.
     pub(crate) invites: Vec<PendingInvite>,
 }

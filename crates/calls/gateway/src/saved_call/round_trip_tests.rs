@@ -37,7 +37,7 @@ fn owner(s: &mut Sampler) -> CallOwner {
 }
 
 /// `outbound` tests all fields of a request.
-fn request(s: &mut Sampler) -> OutboundRequest {
+pub(crate) fn request(s: &mut Sampler) -> OutboundRequest {
     let dial = fill! { s, Dial {
         trunk_id, trunk: OutboundTrunkSpec::default(), route: None, same_carrier, number, own: Default::default(), from_number,
         display_name, origin, dtmf, phones: None,
@@ -49,7 +49,7 @@ fn request(s: &mut Sampler) -> OutboundRequest {
     fill! { s, OutboundRequest {
         call, rule, dial: dial, participant: participant, region: None, residency, limits: Default::default(),
         owner: owner(s), wait_until_answered, ends_with_asker, may_be_repeat: false, revision, role, is_emergency,
-        inheritance: Default::default(), correlation_id, other_parties, earlier: None,
+        inheritance: Default::default(), correlation_id, other_parties, earlier: None, room_gateway: None,
     } }
 }
 
@@ -217,7 +217,7 @@ fn ringing_calls() {
 
             // An answer without an ACK has both forms in one copy.
             let (answered, saved) = s.twice(answered_call);
-            let bytes = to_wire::unconfirmed(saved, bytes).expect("valid");
+            let bytes = to_wire::unconfirmed(saved, call.invites.clone(), |_| name.clone());
             s.receive::<wire::SavedCall>(&bytes);
             let id = &answered.record.id;
             let whole = from_wire::call(id, bytes.clone(), None).expect("valid");

@@ -11,7 +11,7 @@ use tandem_rooms::{Restrictions, SavedRoom, encode_restrictions, encode_room};
 use tandem_rtp_proto::Trust;
 use tandem_rtp_proto::sdp::{DtlsKeys, Encryption, SavedSession};
 use tandem_sip_proto::locate::Target;
-use tandem_sip_proto::{Flow, SavedDialog};
+use tandem_sip_proto::{Flow, PendingInvite, SavedDialog};
 use tandem_wire::internal as wire;
 
 use super::{RingingCall, SavedCall, details};
@@ -21,8 +21,26 @@ use crate::call_info::CallInfo;
 /// its dispatches. A larger room starts again from its rule.
 const MAX_ROOM_STATE_LEN: usize = 128 << 10;
 
+/// The request of an outbound call, in a form from which a copy can be written.
+pub(crate) trait SavedRequest {
+    fn into_encoded(self) -> Bytes;
+}
+
+impl SavedRequest for Bytes {
+    fn into_encoded(self) -> Bytes {
+        self
+    }
+}
+
+#[cfg(test)]
+impl SavedRequest for tandem_outbound::OutboundRequest {
+    fn into_encoded(self) -> Bytes {
+        self.encode()
+    }
+}
+
 /// Encodes an answered call. Equal calls give equal bytes.
-pub(crate) fn call(call: SavedCall) -> Bytes {
+pub(crate) fn call(call: SavedCall<impl SavedRequest>) -> Bytes {
     let SavedCall {
         record,
         info,
@@ -76,7 +94,7 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
         media: Some(media(session, trust)),
         participant: entry.map(|entry| participant(entry, &restrictions, has_moved)),
         room_state: room.as_deref().map(room_state).unwrap_or_default(),
-        request: request.map(|request| request.encode()),
+        request: request.map(SavedRequest::into_encoded),
         ends_at_unix_nanos: record.times.started.unix_nanos.saturating_add(max_nanos),
         caller: caller.into(),
         called: called.into(),
@@ -110,22 +128,11 @@ pub(crate) fn call(call: SavedCall) -> Bytes {
 
 /// Encodes a call that still rings, with just enough for another process to end it. `tls_name` gives the host name in
 /// the certificate of a flow's peer.
-pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<String>) -> Bytes {
-    let invites = call.invites.into_iter().map(|invite| wire::SavedInvite {
-        head: invite.head,
-        transport: invite.flow.transport.as_str().to_owned(),
-        peer: invite.flow.peer.to_string(),
-        tls_name: tls_name(invite.flow),
-        early: invite.early.into_iter().map(dialog).collect(),
-    });
+pub(crate) fn ringing(
+    call: RingingCall<impl SavedRequest>,
+    tls_name: impl Fn(Flow) -> Option<String>,
+) -> Bytes {
     let parties = &call.record.parties;
-    let ringing = wire::SavedRinging {
-        call_id: Bytes::copy_from_slice(call.record.sip_call_id.as_bytes()),
-        transport: parties.transport.to_owned(),
-        peer: parties.source.to_string(),
-        invites: invites.collect(),
-        answered_unix_nanos: None,
-    };
     let place = call
         .record
         .room
@@ -144,24 +151,48 @@ pub(crate) fn ringing(call: RingingCall, tls_name: impl Fn(Flow) -> Option<Strin
         called: parties.to.as_str().to_owned(),
         from_account: account.clone().filter(|_| call.request.is_none()),
         to_account: account.filter(|_| call.request.is_some()),
-        request: call.request.map(|request| request.encode()),
-        ringing: Some(ringing),
+        request: call.request.map(SavedRequest::into_encoded),
+        ringing: Some(pending(&call.record, call.invites, tls_name)),
         residency: call.record.details.residency.names(),
         ..wire::SavedCall::default()
     };
     message.encode_to_vec().into()
 }
 
-/// Encodes a call whose answer has no ACK, together with its encoded state as a [`ringing`] one. Another process tries to
+/// Encodes a call whose answer has no ACK, together with its INVITEs as in [`ringing`]. Another process tries to
 /// continue it, and otherwise ends it as a call that was never answered.
-pub(crate) fn unconfirmed(mut whole: SavedCall, ringing: Bytes) -> Option<Bytes> {
+pub(crate) fn unconfirmed(
+    mut whole: SavedCall<impl SavedRequest>,
+    invites: Vec<PendingInvite>,
+    tls_name: impl Fn(Flow) -> Option<String>,
+) -> Bytes {
     let answered = whole.record.times.answered.take();
-    let ringing = wire::SavedRinging {
+    whole.parts.ringing = Some(wire::SavedRinging {
         answered_unix_nanos: answered.map(|at| at.unix_nanos),
-        ..wire::SavedCall::decode(ringing).ok()?.ringing?
-    };
-    whole.parts.ringing = Some(ringing);
-    Some(call(whole))
+        ..pending(&whole.record, invites, tls_name)
+    });
+    call(whole)
+}
+
+fn pending(
+    record: &CallRecord,
+    invites: Vec<PendingInvite>,
+    tls_name: impl Fn(Flow) -> Option<String>,
+) -> wire::SavedRinging {
+    let invites = invites.into_iter().map(|invite| wire::SavedInvite {
+        head: invite.head,
+        transport: invite.flow.transport.as_str().to_owned(),
+        peer: invite.flow.peer.to_string(),
+        tls_name: tls_name(invite.flow),
+        early: invite.early.into_iter().map(dialog).collect(),
+    });
+    wire::SavedRinging {
+        call_id: Bytes::copy_from_slice(record.sip_call_id.as_bytes()),
+        transport: record.parties.transport.to_owned(),
+        peer: record.parties.source.to_string(),
+        invites: invites.collect(),
+        answered_unix_nanos: None,
+    }
 }
 
 /// Adds the dialog of our answer to the encoded state of a ringing caller. `None` for any other state.

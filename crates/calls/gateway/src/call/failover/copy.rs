@@ -29,6 +29,8 @@ pub(super) struct CopyState {
     has_former_residency: bool,
     /// Whether the call is in the [`SaveQueue`].
     is_queued: bool,
+    /// Whether the call may have changed since it was saved.
+    is_outdated: bool,
     /// Whether another node reports the end of the call.
     is_reported_elsewhere: bool,
 }
@@ -76,9 +78,10 @@ impl CopyState {
         self.is_reported_elsewhere
     }
 
-    /// Notes that the [`SaveQueue`] has returned the call.
-    pub(super) fn dequeue(&mut self) {
+    /// Notes that the [`SaveQueue`] has returned the call. Returns `false` if it has been saved since its last change.
+    pub(super) fn dequeue(&mut self) -> bool {
         self.is_queued = false;
+        self.is_outdated
     }
 
     pub(super) fn save(
@@ -92,6 +95,7 @@ impl CopyState {
         self.is_continuable = !saved.is_ringing;
         self.invite.take_if(|_| !is_ringing);
         self.exists = true;
+        self.is_outdated = false;
         self.has_former_residency = false;
         copies.save(call, saved);
     }
@@ -115,6 +119,7 @@ pub(super) struct SaveQueue(VecDeque<(Instant, Slot)>);
 
 impl SaveQueue {
     pub(super) fn add(&mut self, slot: Slot, copy: &mut CopyState, now: Instant) {
+        copy.is_outdated = true;
         if !std::mem::replace(&mut copy.is_queued, true) {
             self.0.push_back((now, slot));
         }

@@ -16,8 +16,6 @@ use tandem_sip_proto::{Endpoint, Flow, PendingInvite};
 use super::audio::PeerMedia;
 use super::is_established;
 use crate::call::media::CallMedia;
-use crate::call::node::LocalNode;
-use crate::call::options::CallProfile;
 use crate::call::{CallContext, LiveCall, Side, next_hop};
 use crate::config::GatewayConfig;
 use crate::saved_call::{RingingCall, outline, to_wire};
@@ -66,8 +64,9 @@ fn is_closing(call: &LiveCall) -> bool {
 pub(crate) fn save_due(cx: &mut CallContext<'_>) {
     while let Some(slot) = cx.failover.unsaved.pop_due(cx.now) {
         cx.with_call(slot, |call, cx| {
-            call.failover.copy.dequeue();
-            save_now(call, cx);
+            if call.failover.copy.dequeue() {
+                save_now(call, cx);
+            }
         });
     }
 }
@@ -175,19 +174,35 @@ fn unconfirmed_state(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<State>
     if let Some(invite) = received.and_then(|tx| cx.endpoint.received_invite(tx)) {
         call.failover.copy.keep_invite(invite);
     }
-    let invite = call.failover.copy.invite().cloned();
-    let ringing = ringing_state(call.profile(), invite, cx.endpoint, cx.node())?;
+    let invites = pending_invites(call, cx.endpoint);
+    let node = cx.node();
+    let caller_host = caller_host(&call.side, node.services);
+    // A caller that has connected over TLS must prove the name of its trunk or its URI, as after an answer (RFC 5922 §7.3).
+    let tls_name = |flow: Flow| {
+        let called = node
+            .resolver
+            .and_then(|resolver| resolver.locals().tls_name(flow.name));
+        called.or_else(|| caller_host.clone())
+    };
     if call.is_answered()
         && is_protected_before_ack(call)
         && !is_closing(call)
-        && let Some(mut whole) = call.save(cx.node(), cx.now)
+        && let Some(mut whole) = call.save(node, cx.now)
     {
         if call.profile().is_admitted() {
             whole.trust = Trust::Admitted;
         }
-        return to_wire::unconfirmed(whole, ringing).map(State::Whole);
+        return Some(State::Whole(to_wire::unconfirmed(whole, invites, tls_name)));
     }
-    Some(State::Ringing(ringing))
+    let mut record = node.services.plane.calls().get(&call.id)?;
+    // An answer that the caller has not confirmed must not be billed.
+    record.times.answered = None;
+    let ringing = RingingCall {
+        record,
+        request: call.side.encoded_request(),
+        invites,
+    };
+    Some(State::Ringing(to_wire::ringing(ringing, tls_name)))
 }
 
 /// Updates the copy of an answered call that was saved before it was established.
@@ -234,51 +249,29 @@ fn floating_port(
     })
 }
 
-/// `received` is the INVITE of an inbound call, if that was saved before its 200. `None` if the call has no record.
-fn ringing_state(
-    call: CallProfile<'_>,
-    received: Option<PendingInvite>,
-    endpoint: &Endpoint,
-    node: LocalNode<'_>,
-) -> Option<Bytes> {
-    let mut record = node.services.plane.calls().get(call.id)?;
-    // An answer that the caller has not confirmed must not be billed.
-    record.times.answered = None;
-    let (ringing, caller_host) = match call.side {
-        Side::Inbound(inbound) => {
-            let mut invite = received;
-            if call.is_answered {
-                // Without a head, the caller gets a BYE and no 503.
-                let headless = PendingInvite {
-                    head: Bytes::new(),
-                    flow: call.flow,
-                    early: Vec::new(),
-                };
-                invite.get_or_insert(headless).early = vec![inbound.dialog.save()];
-            }
-            let ringing = RingingCall {
-                record,
-                request: None,
-                invites: Vec::from_iter(invite),
-            };
-            let named = next_hop::named_by_trunk(inbound, node.services);
-            (ringing, named.or_else(|| inbound.dialog.save().next_host()))
-        }
-        Side::Outbound(outbound) => {
-            let ringing = RingingCall {
-                record,
-                request: Some(outbound.request().clone()),
-                invites: outbound.pending_invites(endpoint),
-            };
-            (ringing, None)
-        }
+/// The INVITEs that another process must end. That of a caller is only known if it was saved before its 200.
+fn pending_invites(call: &LiveCall, endpoint: &Endpoint) -> Vec<PendingInvite> {
+    let inbound = match &call.side {
+        Side::Inbound(inbound) => inbound,
+        Side::Outbound(outbound) => return outbound.pending_invites(endpoint),
     };
-    // A caller that has connected over TLS must prove the name of its trunk or its URI, as after an answer (RFC 5922 §7.3).
-    let tls_name = |flow: Flow| {
-        let called = node
-            .resolver
-            .and_then(|resolver| resolver.locals().tls_name(flow.name));
-        called.or_else(|| caller_host.clone())
+    let mut invite = call.failover.copy.invite().cloned();
+    if call.is_answered() {
+        // Without a head, the caller gets a BYE and no 503.
+        let headless = PendingInvite {
+            head: Bytes::new(),
+            flow: call.peer.flow(),
+            early: Vec::new(),
+        };
+        invite.get_or_insert(headless).early = vec![inbound.dialog.save()];
+    }
+    Vec::from_iter(invite)
+}
+
+/// The host name of a caller's trunk, or else that of its URI. `None` for an outbound call.
+fn caller_host(side: &Side, services: &Services) -> Option<String> {
+    let Side::Inbound(inbound) = side else {
+        return None;
     };
-    Some(to_wire::ringing(ringing, tls_name))
+    next_hop::named_by_trunk(inbound, services).or_else(|| inbound.dialog.save().next_host())
 }

@@ -12,6 +12,7 @@ pub(super) mod forwarding;
 mod offers;
 pub(crate) mod placing;
 mod redirect;
+mod request;
 pub(crate) mod reroute;
 pub(super) mod responses;
 mod silence;
@@ -19,6 +20,7 @@ mod silence;
 use std::net::IpAddr;
 use std::time::Instant;
 
+use bytes::Bytes;
 use tandem_dispatch::Entry;
 use tandem_model::{CallId, ReasonCode, attribute};
 use tandem_outbound::{CallFailed, OutboundRequest};
@@ -31,6 +33,7 @@ use tracing::Span;
 use self::attempts::TrunkAttempt;
 use self::offers::OfferedSessions;
 use self::redirect::Redirects;
+use self::request::CachedRequest;
 use self::reroute::Search;
 use self::silence::SilentTrunk;
 use crate::command::Referrer;
@@ -39,7 +42,7 @@ use crate::sip::invitation;
 
 /// State of an outbound call.
 pub(crate) struct Outbound {
-    request: OutboundRequest,
+    request: CachedRequest,
     requester: Requester,
     resolver: Resolver,
     redirects: Redirects,
@@ -93,6 +96,10 @@ impl Outbound {
         &self.request
     }
 
+    pub(super) fn encoded_request(&self) -> Bytes {
+        self.request.encoded()
+    }
+
     /// The addresses of the trunk, from which the callee's requests may come.
     pub(super) fn addresses(&self) -> &[IpAddr] {
         &self.addresses
@@ -118,7 +125,7 @@ impl Outbound {
     /// The state of an answered call that another process has placed.
     pub(super) fn restore(request: OutboundRequest, dialog: Dialog, resolver: Resolver) -> Self {
         Self {
-            request,
+            request: CachedRequest::new(request),
             requester: Requester::none(Span::none()),
             resolver,
             redirects: Redirects::new(Default::default()),

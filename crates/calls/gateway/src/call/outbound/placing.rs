@@ -27,6 +27,7 @@ use tracing::Span;
 use super::attempts::TrunkAttempt;
 use super::offers::{OfferedSessions, Offers};
 use super::redirect::Redirects;
+use super::request::CachedRequest;
 use super::silence::SilentTrunk;
 use super::{Outbound, Stage};
 use crate::call::media::{CallMedia, trace};
@@ -150,7 +151,7 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         is_repeated,
         sequence: 0,
         is_arriving: earlier.invite.is_some(),
-        request: order.request,
+        request: CachedRequest::new(order.request),
         requester: order.requester,
         resolver: order.resolver,
         redirects: Redirects::new(uac.uri()),

@@ -267,7 +267,7 @@ fn change_trunk(
     };
     outbound.count_left_trunk();
     let before = outbound.entry(call.id).attributes;
-    outbound.request = request.clone();
+    *outbound.request = request.clone();
     outbound.request.dial.drop_unused_numbers();
     outbound.failure = None;
     if let Some(attempt) = &mut outbound.attempt {

@@ -119,7 +119,9 @@ impl Outbound {
             services.notice(&self.request.call, ReasonCode::EncryptionDeclined);
         }
         // The caller's location would otherwise be in every copy of the call that is saved for failover.
-        self.request.dial.origin.evidence.location = None;
+        if self.request.dial.origin.evidence.location.is_some() {
+            self.request.dial.origin.evidence.location = None;
+        }
     }
 
     fn failure_of(&mut self, refused: &Refused) -> CallFailed {
