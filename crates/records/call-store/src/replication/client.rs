@@ -62,7 +62,7 @@ impl RecordPeers {
     /// the one with the lowest id acts on it.
     pub async fn known_at_lower_ids(&self, calls: Vec<wire::RecordKey>) -> Vec<wire::RecordKey> {
         let own = self.nodes.plane().node_id();
-        self.known_at(calls, |node| node < own).await
+        self.known_at(calls, |node| node < own).await.replies
     }
 
     /// The calls among these that are live or have a record at a running member that `is_asked`.
@@ -70,18 +70,18 @@ impl RecordPeers {
         &self,
         calls: Vec<wire::RecordKey>,
         is_asked: impl Fn(u64) -> bool,
-    ) -> Vec<wire::RecordKey> {
+    ) -> Answers<wire::RecordKey> {
         let request = &wire::KnownCalls { calls };
         let answers = self
             .ask(is_asked, |mut client| async move {
                 client.known(request.clone()).await
             })
             .await;
-        answers
-            .replies
-            .into_iter()
-            .flat_map(|reply| reply.calls)
-            .collect()
+        let known = answers.replies.into_iter().flat_map(|reply| reply.calls);
+        Answers {
+            replies: known.collect(),
+            missing_nodes: answers.missing_nodes,
+        }
     }
 
     /// The calls among these that may still get a record at another member. `None` unless all members have answered.

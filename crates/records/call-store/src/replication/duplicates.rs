@@ -142,7 +142,8 @@ impl<'a> Held<'a> {
         })
     }
 
-    /// The entry that a replica of its origin gets.
+    /// The entry that replaces a duplicate. It adds nothing to the statistics: the receiver may have its origin's rows,
+    /// which count the call already, and of several copies of a row the highest is used.
     fn entry(&self) -> wire::RecordEntry {
         let details = self.record.details.as_ref();
         wire::RecordEntry {
@@ -150,6 +151,7 @@ impl<'a> Held<'a> {
             residency: details
                 .map(|details| details.residency.clone())
                 .unwrap_or_default(),
+            is_repair: true,
             change: Some(Change::Ended(self.record.clone())),
             ..wire::RecordEntry::default()
         }

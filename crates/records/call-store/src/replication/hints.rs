@@ -25,9 +25,11 @@ impl Hints {
     pub(super) fn note(&mut self, replica: Option<u64>, entry: &wire::RecordEntry) {
         let former = match &entry.change {
             Some(Change::Opened(record)) => match replica.filter(|_| !entry.is_for_postgres) {
-                Some(replica) => self
-                    .open_calls
-                    .insert(record.call_id.clone(), (replica, withdrawal(entry, record))),
+                Some(replica) => {
+                    let withdrawal = withdrawal(entry, key_of(record));
+                    self.open_calls
+                        .insert(record.call_id.clone(), (replica, withdrawal))
+                }
                 None => self.open_calls.remove(&record.call_id),
             },
             Some(Change::Ended(record) | Change::Refused(record)) => {
@@ -38,6 +40,23 @@ impl Hints {
         };
         if let Some((former, withdrawal)) = former.filter(|(former, _)| Some(*former) != replica) {
             self.add(former, withdrawal);
+        }
+    }
+
+    /// Notes that a replica has not taken these entries, so that it still has the calls that they close. It would keep
+    /// these until this process falls silent, and could then record them as lost.
+    pub(super) fn note_failure(&mut self, replica: u64, entries: &[wire::RecordEntry]) {
+        for entry in entries.iter().filter(|entry| !entry.is_for_postgres) {
+            let key = match &entry.change {
+                Some(Change::Ended(record) | Change::Refused(record))
+                    if record.answered_unix_nanos != 0 =>
+                {
+                    key_of(record)
+                }
+                Some(Change::HandedOver(key)) => key.clone(),
+                Some(_) | None => continue,
+            };
+            self.add(replica, withdrawal(entry, key));
         }
     }
 
@@ -70,13 +89,16 @@ impl Hints {
     }
 }
 
-fn withdrawal(opened: &wire::RecordEntry, record: &wire::StoredRecord) -> wire::RecordEntry {
-    let key = wire::RecordKey {
+fn key_of(record: &wire::StoredRecord) -> wire::RecordKey {
+    wire::RecordKey {
         started_unix_nanos: record.started_unix_nanos,
         call_id: record.call_id.clone(),
-    };
+    }
+}
+
+fn withdrawal(entry: &wire::RecordEntry, key: wire::RecordKey) -> wire::RecordEntry {
     wire::RecordEntry {
-        writer: opened.writer.clone(),
+        writer: entry.writer.clone(),
         change: Some(Change::HandedOver(key)),
         ..Default::default()
     }
@@ -89,6 +111,7 @@ mod tests {
     fn entry(change: fn(wire::StoredRecord) -> Change) -> wire::RecordEntry {
         let record = wire::StoredRecord {
             call_id: "SCL_1".to_owned(),
+            answered_unix_nanos: 1,
             ..Default::default()
         };
         wire::RecordEntry {
@@ -108,5 +131,19 @@ mod tests {
             matches!(&taken[..], [wire::RecordEntry { change: Some(Change::HandedOver(key)), .. }] if key.call_id == "SCL_1")
         );
         assert!(hints.is_empty());
+    }
+
+    #[test]
+    fn replica_that_misses_the_end_loses_the_open_call() {
+        let handed_over = |record| Change::HandedOver(key_of(&record));
+        for end in [entry(Change::Ended), entry(handed_over)] {
+            let mut hints = Hints::default();
+            hints.note(Some(2), &entry(Change::Opened));
+            hints.note(Some(2), &end);
+            hints.note_failure(2, std::slice::from_ref(&end));
+            hints.note(Some(3), &end);
+            assert_eq!(hints.take(2), [entry(handed_over)]);
+            assert!(hints.is_empty());
+        }
     }
 }

@@ -153,6 +153,7 @@ impl Sender {
             self.penalties
                 .insert(request.node, Instant::now() + PENALTY);
             self.hints.put_back(request.node, request.hints);
+            self.hints.note_failure(request.node, &request.entries);
             failed.extend(request.entries);
         }
         failed
