@@ -303,6 +303,11 @@ const GROUPS: &[Group] = &[
                 "200 calls outlive `kill -9` and the loss of a region, each after ten `MINUTES` of stalls; needs root or sudo",
             ),
             Task::script(
+                "long former-replica",
+                "tests/failover/former-replica",
+                "A replica that has missed the end of a call does not count it again",
+            ),
+            Task::script(
                 "long overload",
                 "tests/failover/overload",
                 "Answered calls keep their records when an overloaded gateway is killed",
@@ -511,6 +516,11 @@ const GROUPS: &[Group] = &[
                 "bench webrtc",
                 "loadtest/scripts/webrtc",
                 "Rooms beside LiveKit and str0m",
+            ),
+            Task::script(
+                "bench width",
+                "loadtest/scale/width",
+                "Commands and endpoints at 10 and at 100,000 rules; fails if a request for one object grows",
             ),
         ],
     },
