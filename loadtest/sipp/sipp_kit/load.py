@@ -216,9 +216,13 @@ class Load:
             self._wait(lambda: all(sipp.has_ended() for sipp in callers), time.monotonic() + ramp_seconds + 2 * RESPONSE_SECONDS)
         completed = sum(len(sipp.log().completed) for sipp in callers)
         records = self._new_records(completed)
-        failed = held + short_calls - completed + sum(bool(record.get("failure")) or self._is_silent(record) for record in records)
-        if failed:
-            raise KitError(f"{failed} calls failed while the costs were measured: try a smaller load. SIPp's files are in {self._folder(label)}")
+        faults = Counter(record.get("failure") or "without audio" for record in records
+                         if record.get("answered_at") and (record.get("failure") or self._is_silent(record)))
+        faults.update(rejection for sipp in callers for rejection in sipp.rejections())
+        if faults or completed < held + short_calls:
+            lines = [f"calls failed while the costs were measured, and {completed} of {held + short_calls} completed: try a smaller load",
+                     *(f"{count} failed: {fault}" for fault, count in faults.items()), f"SIPp's files are in {self._folder(label)}"]
+            raise KitError("\n  ".join(lines))
         if not gateways:
             raise KitError("none of the nodes whose metrics were read had a call: name the page of each node with --metrics")
         return Sample(held, held_cores, rate, seconds, busy_cores), gateways
