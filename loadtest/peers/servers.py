@@ -67,8 +67,7 @@ class Server:
         """The records and traces that are missing after so many legs."""
         if not self.nodes:
             return 0
-        # Releases up to 0.4 have only the second metric.
-        traces = max(self.metric("tandem_traces_dropped_total"), self.metric('tandem_records_total{outcome="without-trace"}'))
+        traces = self.metric('tandem_records_total{outcome="without-trace"}')
         return traces + max(legs - self.metric('tandem_records_total{outcome="written"}'), 0)
 
     def ends(self):
