@@ -90,6 +90,12 @@ impl<K: Copy + Eq + Hash, T> FairQueue<K, T> {
         }
     }
 
+    /// The oldest item of a key.
+    pub fn oldest_of(&self, key: K) -> Option<&T> {
+        let (item, _) = self.queues.get(&key)?.items.front()?;
+        Some(item)
+    }
+
     /// Takes the oldest item of a key, out of turn.
     pub fn pop_of(&mut self, key: K) -> Option<T> {
         let queue = self.queues.get_mut(&key)?;

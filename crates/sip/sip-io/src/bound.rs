@@ -47,7 +47,6 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
             let size = &config.receive_buffer;
             let _ = setsockopt(&socket, sockopt::RcvBufForce, size)
                 .or_else(|_| setsockopt(&socket, sockopt::RcvBuf, size));
-            setsockopt(&socket, sockopt::ReceiveTimestampns, &true)?;
             bind_to(&socket, listener.address)?;
             let socket: UdpSocket = socket.into();
             icmp::listen(&socket, listener.address.is_ipv4())?;
@@ -85,7 +84,7 @@ pub(crate) fn bind(listener: &Listener, config: &Config) -> io::Result<(Bound, S
     }
 }
 
-/// Opens a non-blocking socket of the address's family, whose packets have this DSCP.
+/// Opens a non-blocking socket of the address's family, whose packets have this DSCP. The kernel stamps its input.
 pub(crate) fn open(address: SocketAddr, kind: SockType, dscp: u8) -> io::Result<OwnedFd> {
     let family = match address {
         SocketAddr::V4(_) => AddressFamily::Inet,
@@ -94,6 +93,8 @@ pub(crate) fn open(address: SocketAddr, kind: SockType, dscp: u8) -> io::Result<
     let flags = SockFlag::SOCK_NONBLOCK | SockFlag::SOCK_CLOEXEC;
     let socket = socket(family, kind, flags, None)?;
     dscp::mark(&socket, address, dscp);
+    // Accepted connections inherit this option too.
+    setsockopt(&socket, sockopt::ReceiveTimestampns, &true)?;
     Ok(socket)
 }
 

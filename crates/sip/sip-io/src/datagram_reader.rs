@@ -1,14 +1,14 @@
 use std::io::IoSliceMut;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::os::fd::AsRawFd as _;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use ahash::HashMap;
 use bytes::Bytes;
 use nix::sys::socket::{ControlMessageOwned, MsgFlags, MultiHeaders, SockaddrStorage, recvmmsg};
-use nix::time::ClockId;
 use nix::{cmsg_space, libc};
 
+use crate::arrival::Clocks;
 use crate::icmp::peer;
 
 /// The most datagrams of one system call.
@@ -37,13 +37,14 @@ pub(crate) struct Datagram {
 }
 
 impl DatagramReader {
-    /// Passes the waiting datagrams of the socket at `bound` to `handle`, at most [`BATCH`].
+    /// Passes the waiting datagrams of the socket at `bound` to `handle`, at most [`BATCH`]. If more may wait, returns the
+    /// arrival of the last one.
     pub(crate) fn read(
         &mut self,
         socket: &UdpSocket,
         bound: SocketAddr,
         mut handle: impl FnMut(Datagram),
-    ) {
+    ) -> Option<Instant> {
         if self.buffers.is_empty() {
             self.buffers = vec![0; BATCH * BUFFER_OCTETS];
         }
@@ -56,41 +57,37 @@ impl DatagramReader {
         let mut slices: [_; BATCH] =
             std::array::from_fn(|_| [IoSliceMut::new(buffers.next().unwrap_or_default())]);
         // An error belongs to an earlier datagram of ours. The error queue has the details.
-        let Ok(all) = recvmmsg(
+        let all = recvmmsg(
             socket.as_raw_fd(),
             headers,
             &mut slices,
             MsgFlags::MSG_WAITFORONE,
             None,
-        ) else {
-            return;
-        };
-        // The kernel stamps datagrams with the wall clock. Both clocks are read, to turn these stamps into an
-        // `Instant`.
-        let wall = ClockId::CLOCK_REALTIME
-            .now()
-            .map_or(Duration::ZERO, Duration::from);
-        let now = Instant::now();
+        )
+        .ok()?;
+        let clocks = Clocks::read();
+        let mut count = 0;
+        let mut arrived_at = clocks.now;
         for received in all {
-            self.count += 1;
+            count += 1;
             let Some(peer) = received.address.and_then(peer) else {
                 continue;
             };
             let mut local = bound.ip();
-            let mut waited = Duration::ZERO;
+            arrived_at = clocks.now;
             for message in received.cmsgs().into_iter().flatten() {
                 local = local_of(&message).unwrap_or(local);
-                if let ControlMessageOwned::ScmTimestampns(arrival) = message {
-                    waited = wall.saturating_sub(arrival.into());
-                }
+                arrived_at = clocks.arrival(&message).unwrap_or(arrived_at);
             }
             handle(Datagram {
                 octets: Bytes::copy_from_slice(received.iovs().next().unwrap_or_default()),
                 peer,
                 local,
-                arrived_at: now.checked_sub(waited).unwrap_or(now),
+                arrived_at,
             });
         }
+        self.count += count;
+        (count == BATCH).then_some(arrived_at)
     }
 }
 

@@ -46,6 +46,8 @@ pub(crate) enum Input<M> {
     Message(Message, Flow, Instant),
     /// A message for a connection, with the thread that it is from. The first thread owns all connections.
     Transmit(Transmit, usize),
+    /// A 503 of an overloaded thread for a connection. Only for the first thread.
+    Refusal(Transmit),
     /// A message that the user of this node or of another one has diverted. It is never diverted again.
     Diverted(Message, Flow),
     /// A message of another node for an open connection. Only for the first thread.
@@ -87,6 +89,7 @@ impl<M> Input<M> {
             Self::Message(message, ..) | Self::Diverted(message, _) => message.bytes().len(),
             Self::Command(_)
             | Self::Transmit(..)
+            | Self::Refusal(_)
             | Self::Relayed(_)
             | Self::Transport(_)
             | Self::Floating(_) => 0,
@@ -148,6 +151,20 @@ impl<M> Inbox<M> {
     /// The size of the waiting messages.
     pub(crate) fn octets(&self) -> usize {
         self.octets.load(Ordering::Relaxed)
+    }
+
+    /// The earliest arrival among the waiting messages.
+    pub(crate) fn oldest_arrival(&self) -> Option<Instant> {
+        if self.octets() == 0 {
+            return None;
+        }
+        let arrival = |input: &Input<M>| {
+            let Input::Message(_, _, arrived_at) = input else {
+                return None;
+            };
+            Some(*arrived_at)
+        };
+        self.lock().as_ref()?.iter().filter_map(arrival).min()
     }
 
     /// Moves up to `most` inputs to `taken`. Returns their number.

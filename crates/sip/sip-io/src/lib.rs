@@ -6,6 +6,7 @@
 //! [`TransactionUser`] and [`start`] first, and [`Resolver`] for outbound calls.
 
 mod advertised;
+mod arrival;
 mod bound;
 mod coalescing;
 mod commands;
@@ -32,6 +33,7 @@ mod sip_io;
 mod tcp;
 mod tls;
 mod trace;
+mod unread;
 mod websocket;
 
 pub use advertised::{Advertised, FloatingIp, PortMapping};

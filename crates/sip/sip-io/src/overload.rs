@@ -4,6 +4,8 @@
 //! *overload*. During an overload, the requests of *heavy* sources, which exceed the rate `LIGHT`, are refused already
 //! after a fifth of that wait. Other sources are refused only if the queue persists, as in CoDel (RFC 8289 §3.1): a
 //! short *stall* of the machine also makes requests late.
+//!
+//! While the thread *catches up* after a stall, its queue shrinks. It then has time to spare, and refuses no source.
 
 use std::ops::Range;
 use std::time::{Duration, Instant};
@@ -18,7 +20,9 @@ const HEAVY_PART: u32 = 5;
 const LIGHT: Rate = Rate::per_second(200, 100);
 /// The longest wait, and the longest overload, that count as a stall. After it, callers have retransmitted (T1 of
 /// RFC 3261), and may have tried another gateway.
-const MAX_STALL: Duration = Duration::from_millis(500);
+pub(crate) const MAX_STALL: Duration = Duration::from_millis(500);
+/// A thread catches up while its queue shrinks by at least a fifth of the time that passes.
+const CATCH_UP_PART: u32 = 5;
 const MAX_SOURCES: usize = 4096;
 
 /// Decides which new requests have waited too long. The sources that cause an overload are refused first. That keeps the
@@ -27,6 +31,8 @@ pub(crate) struct Overload {
     max_delay: Duration,
     /// The time of the latest overload.
     period: Option<Range<Instant>>,
+    /// The wait of the request that began it; `None` once the thread has failed to catch up.
+    first_wait: Option<Duration>,
     rates: RecentMap<Source, TokenBucket>,
 }
 
@@ -43,6 +49,7 @@ impl Overload {
         Self {
             max_delay,
             period: None,
+            first_wait: None,
             rates: RecentMap::new(MAX_SOURCES),
         }
     }
@@ -58,9 +65,23 @@ impl Overload {
             Some(period) if now < period.end => period.start,
             // It has arrived during the overload, so the thread has not recovered in between.
             Some(period) if is_late && now < period.end + waited => period.start,
-            Some(_) | None if is_late => now,
+            Some(_) | None if is_late => {
+                self.first_wait = Some(waited);
+                now
+            }
             Some(_) | None => return Lateness::InTime,
         };
+        // The margin of `max_delay` is for a second, shorter stall. It delays the first 503 of a real overload a little.
+        self.first_wait = self.first_wait.filter(|first| {
+            waited <= MAX_STALL
+                && waited + (now - began_at) / CATCH_UP_PART <= *first + self.max_delay
+        });
+        if self.first_wait.is_some() {
+            if is_late {
+                self.period = Some(began_at..now + HOLD);
+            }
+            return Lateness::InTime;
+        }
         let may_be_stall = waited <= MAX_STALL && now - began_at <= MAX_STALL;
         let is_light = self.rates.entry(source).take(LIGHT, now);
         let lateness = match (is_light, is_late) {
@@ -92,13 +113,41 @@ mod tests {
                 .count()
         };
         assert_eq!(served(1, 1000, 50, now), 1000);
+        assert_eq!(served(1, 1, 101, now), 1);
         assert_eq!(
-            served(1, 1000, 101, now),
+            served(1, 1000, 202, now),
             100,
             "the burst of a light source"
         );
         assert_eq!([1, 2].map(|host| served(host, 10, 50, now)), [0, 10]);
         assert_eq!(served(1, 1000, 50, now + HOLD), 1000);
+    }
+
+    /// The refused requests of a source that sends 1,500 a second for 10 s, to a thread that stalls once.
+    fn refused_after_stall(load_percent: u32, stall_ms: u64) -> usize {
+        let mut overload = Overload::new(Duration::from_millis(100));
+        let source = IpAddr::from([192, 0, 2, 1]).into();
+        let interval = Duration::from_secs(1) / 1500;
+        let start = Instant::now();
+        let mut now = start + Duration::from_millis(stall_ms);
+        let is_refused = |index: &u32| {
+            let arrived_at = start + interval * *index;
+            now = now.max(arrived_at);
+            let waited = now - arrived_at;
+            assert!(waited <= Duration::from_millis(stall_ms + 250));
+            let is_served = overload.judge(source, waited, now) == Lateness::InTime;
+            now += interval * if is_served { load_percent } else { 2 } / 100;
+            !is_served
+        };
+        (0..15_000).filter(is_refused).count()
+    }
+
+    #[test]
+    fn heavy_source_is_served_while_the_thread_catches_up() {
+        assert_eq!(refused_after_stall(75, 450), 0);
+        assert_eq!(refused_after_stall(90, 150), 0);
+        // A third of the requests is too much.
+        assert!((4_500..5_500).contains(&refused_after_stall(150, 0)));
     }
 
     /// Whether each request of a light source is served. Each has the time of its handling and its wait, in ms.

@@ -37,6 +37,7 @@ use crate::overload::{Lateness, Overload};
 use crate::shared::Shared;
 use crate::tcp::Connections;
 use crate::trace::TraceSink;
+use crate::unread::Unread;
 use crate::{CommandSender, Snapshot};
 
 /// The nice value of the SIP threads, the same as that of the media threads. With a lower priority, busy media threads
@@ -44,8 +45,8 @@ use crate::{CommandSender, Snapshot};
 const NICE: i32 = -15;
 /// The most inputs of other threads that are handled before the sockets have their turn.
 const INBOX_BUDGET: usize = 128;
-/// The sleep while strangers wait for another thread to catch up.
-const STRANGERS_RETRY: Duration = Duration::from_millis(1);
+/// The sleep while strangers or timers wait for another thread to catch up.
+const RETRY: Duration = Duration::from_millis(1);
 /// The longest sleep. Shutdown and idle connections are noticed at least this often.
 const MAX_SLEEP: Duration = Duration::from_millis(1000);
 
@@ -79,7 +80,10 @@ pub trait TransactionUser: Send + 'static {
     }
     /// Called with each message for a flow of another node: see [`Flow::through`].
     fn relay(&mut self, _transmit: Transmit) {}
-    /// Called when the time of [`Self::poll_timeout`] has come.
+    /// Called with the INVITE of a new call that has got 503 for overload, without an event. It must be cheap.
+    fn handle_shed_call(&mut self, _invite: &Message, _flow: Flow) {}
+    /// Called when the time of [`Self::poll_timeout`] has come. A deadline for a peer should wait for
+    /// [`Endpoint::input_lag`], and this method is then called again.
     fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant);
     /// The next time to call [`Self::handle_timeout`].
     fn poll_timeout(&self) -> Option<Instant>;
@@ -119,6 +123,8 @@ pub(crate) struct Shard<T: TransactionUser> {
     spare_descriptor: Option<File>,
     strangers: Strangers,
     overload: Overload,
+    /// Only the first thread has any.
+    unread: Unread,
     trace: TraceSink,
     epoll: Epoll,
     shared: Arc<Shared>,
@@ -173,6 +179,7 @@ impl<T: TransactionUser> Shard<T> {
             spare_descriptor: spare_descriptor(),
             strangers: Strangers::new(&shared.config),
             overload: Overload::new(shared.config.max_queue_delay),
+            unread: Unread::new(Instant::now()),
             trace: TraceSink(shared.config.capture.clone()),
             epoll,
             shared,
@@ -196,7 +203,7 @@ impl<T: TransactionUser> Shard<T> {
         let mut has_streams = false;
         while !self.shared.stop.load(Ordering::Acquire) {
             let now = Instant::now();
-            self.run_timers(now);
+            let are_timers_held = self.run_timers(now);
             self.sweep(now);
             let has_more = self.handle_inbox();
             let datagrams = std::mem::take(&mut reader.count);
@@ -207,37 +214,43 @@ impl<T: TransactionUser> Shard<T> {
             {
                 std::thread::sleep(pause);
             }
-            let timeout = if has_more {
+            let timeout = if has_more || self.unread.needs_poll() {
                 EpollTimeout::ZERO
             } else {
-                self.epoll_timeout()
+                self.epoll_timeout(are_timers_held)
             };
             let count = match self.sender.inbox().wait(&self.epoll, &mut events, timeout) {
                 Ok(count) => count,
-                Err(Errno::EINTR) => 0,
+                // As after SIGCONT. The sockets are not polled yet, so their input still counts as unread.
+                Err(Errno::EINTR) => continue,
                 Err(error) => {
                     tracing::error!(%error, "the SIP thread cannot wait for its sockets");
                     return;
                 }
             };
+            let polled_at = Instant::now();
             has_streams = events[..count]
                 .iter()
                 .any(|event| (FIRST_CONNECTION..WAKER).contains(&event.data()));
             for event in &events[..count] {
                 self.handle_ready(event.data(), event.events(), &mut reader);
             }
+            if self.sender.thread() == 0 {
+                self.unread.end_poll(polled_at, count < MAX_READY);
+                *lock(&self.shared.read_until) = self.unread.read_until();
+            }
         }
         self.send_datagrams();
     }
 
-    fn epoll_timeout(&self) -> EpollTimeout {
-        let sleep = [self.endpoint.poll_timeout(), self.user.poll_timeout()]
-            .into_iter()
-            .flatten()
-            .min()
+    fn epoll_timeout(&self, are_timers_held: bool) -> EpollTimeout {
+        let sleep = self
+            .next_timeout()
             .map_or(MAX_SLEEP, |at| at.saturating_duration_since(Instant::now()));
+        // A held timer is due, and would leave no sleep at all.
+        let sleep = if are_timers_held { RETRY } else { sleep };
         let sleep = sleep.min(if self.strangers.are_waiting() {
-            STRANGERS_RETRY
+            RETRY
         } else {
             MAX_SLEEP
         });
@@ -246,15 +259,39 @@ impl<T: TransactionUser> Shard<T> {
         EpollTimeout::try_from(milliseconds).unwrap_or(EpollTimeout::ZERO)
     }
 
-    fn run_timers(&mut self, now: Instant) {
-        if self.endpoint.poll_timeout().is_some_and(|at| at <= now) {
-            self.endpoint.handle_timeout(now);
+    /// Returns whether a timer that is due waits for input which has arrived before its deadline.
+    fn run_timers(&mut self, now: Instant) -> bool {
+        // In this order, because the first thread fills the inbox before it reports its progress.
+        let read_until = *lock(&self.shared.read_until);
+        let lag = read_until.lag(self.sender.inbox().oldest_arrival(), now);
+        self.endpoint.set_input_lag(lag);
+        // A transaction neither repeats a message nor gives up while the peer's answer may be waiting here.
+        let heard_until = now - lag.of_sockets;
+        if self
+            .endpoint
+            .poll_timeout()
+            .is_some_and(|at| at <= heard_until)
+        {
+            self.endpoint.handle_timeout(heard_until);
             self.drain_endpoint(now);
         }
         if self.user.poll_timeout().is_some_and(|at| at <= now) {
             self.user.handle_timeout(&mut self.endpoint, now);
             self.drain_endpoint(now);
         }
+        let are_held = !lag.of_peers.is_zero() && self.next_timeout().is_some_and(|at| at <= now);
+        if are_held && self.sender.thread() != 0 {
+            // The first thread reports no progress while it sleeps.
+            self.sender.threads.inboxes[0].wake();
+        }
+        are_held
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        [self.endpoint.poll_timeout(), self.user.poll_timeout()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// Handles this thread's batch, the queued inputs, and those that they cause, as one call of a bridge does for the other.
@@ -297,6 +334,7 @@ impl<T: TransactionUser> Shard<T> {
             }
             Input::Relayed(relayed) => self.send_relayed(relayed),
             Input::Transmit(transmit, thread) => self.send_on_connection(transmit, thread),
+            Input::Refusal(transmit) => self.send_refusal(transmit),
             Input::Transport(event) => self.handle_transport_event(event, now),
             Input::Floating(order) => self.handle_floating_order(order, now),
         }
@@ -331,20 +369,14 @@ impl<T: TransactionUser> Shard<T> {
             // The refusal would end the call that the next holder of the address serves.
             _ if self.would_send_from_lost_address(flow) => self.dropped += 1,
             // Without a trace, which would cost more than parsing the request.
-            Lateness::LateAndHeavy if !flow.transport.is_reliable() => {
-                if message.method() == Method::Invite {
-                    self.endpoint.handle_late_message(message, flow, now);
-                    while let Some(transmit) = self.endpoint.poll_transmit() {
-                        if transmit.flow.transport.is_reliable() {
-                            self.send(transmit)
-                        } else {
-                            self.datagrams.push(transmit)
-                        }
-                    }
-                } else {
-                    self.dropped += 1;
+            Lateness::LateAndHeavy if message.method() == Method::Invite => {
+                self.endpoint.handle_late_message(message, flow, now);
+                while let Some(transmit) = self.endpoint.poll_transmit() {
+                    self.send_refusal(transmit);
                 }
             }
+            // Only a datagram is retransmitted.
+            Lateness::LateAndHeavy if !flow.transport.is_reliable() => self.dropped += 1,
             Lateness::Late | Lateness::LateAndHeavy => {
                 self.trace.received(&message, flow, now);
                 self.endpoint.handle_late_message(message, flow, now);
@@ -352,6 +384,9 @@ impl<T: TransactionUser> Shard<T> {
         }
         if self.endpoint.counters().overloaded > rejected_before {
             self.report_limit(peer, OVERLOAD);
+            if let Some(invite) = self.endpoint.take_shed_call() {
+                self.user.handle_shed_call(&invite, flow);
+            }
         }
     }
 
@@ -378,7 +413,8 @@ impl<T: TransactionUser> Shard<T> {
             return;
         }
         self.swept_at = now;
-        for id in self.connections.overdue(&self.shared.config, now) {
+        let heard_until = now - self.endpoint.input_lag().of_sockets;
+        for id in self.connections.overdue(&self.shared.config, heard_until) {
             let failure = self
                 .connections
                 .get(id)

@@ -8,6 +8,7 @@ use crate::Config;
 use crate::bound::Bound;
 use crate::names::PeerNames;
 use crate::peer_projects::PeerProjects;
+use crate::unread::ReadUntil;
 
 /// State of all SIP threads.
 pub(crate) struct Shared {
@@ -17,6 +18,8 @@ pub(crate) struct Shared {
     pub(crate) names: PeerNames,
     pub(crate) projects: PeerProjects,
     pub(crate) stop: AtomicBool,
+    /// Set by the first thread.
+    pub(crate) read_until: Mutex<ReadUntil>,
     pub(crate) snapshots: Arc<[Mutex<Snapshot>]>,
 }
 

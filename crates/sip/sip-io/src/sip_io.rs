@@ -6,6 +6,7 @@ use std::num::NonZero;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
+use std::time::Instant;
 
 use tandem_sip_proto::Transport;
 use tandem_tasks::lock;
@@ -15,6 +16,7 @@ use crate::names::PeerNames;
 use crate::routing::Routing;
 use crate::shard::Shard;
 use crate::shared::{Shared, Snapshot};
+use crate::unread::ReadUntil;
 use crate::{CommandSender, Config, Listener, Locals, TransactionUser};
 
 /// The SIP thread cannot start.
@@ -115,6 +117,7 @@ impl<M> SipIo<M> {
                 names,
                 projects,
                 stop: AtomicBool::new(false),
+                read_until: Mutex::new(ReadUntil::new(Instant::now())),
                 snapshots: (0..threads.get()).map(|_| Mutex::default()).collect(),
             }),
             threads: Vec::new(),

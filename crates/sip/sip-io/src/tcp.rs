@@ -18,6 +18,7 @@ use tandem_limits::{Rate, TokenBucket};
 use tandem_sip_proto::{Failure, Flow, Framed, Limits, PeerName, StreamFramer, Transport};
 
 use self::liveness::{Liveness, set_kernel_timers};
+use crate::arrival::StampedReader;
 use crate::bound::{bind_to, open};
 use crate::received::Received;
 use crate::tls::{TlsLayer, failure_of};
@@ -78,6 +79,8 @@ pub(crate) struct Connection {
     /// Octets for the wire, encrypted if the connection uses TLS.
     unsent: Vec<u8>,
     last_read_at: Instant,
+    /// When the last octet that was read has entered the socket.
+    pub(crate) arrived_at: Instant,
     /// The input of the last call of [`Self::read`].
     pub(crate) last_read: ReadSize,
     keep_alives: TokenBucket,
@@ -92,6 +95,13 @@ pub(crate) struct Connection {
 pub(crate) struct ReadSize {
     pub(crate) octets: usize,
     pub(crate) messages: u32,
+}
+
+impl ReadSize {
+    /// Whether the read may have left octets in the socket.
+    pub(crate) fn has_used_budget(self) -> bool {
+        self.octets >= READ_BUDGET
+    }
 }
 
 struct Connecting {
@@ -191,6 +201,7 @@ impl Connections {
             proxy_header: None,
             unsent: Vec::new(),
             last_read_at: now,
+            arrived_at: now,
             last_read: ReadSize::default(),
             keep_alives: TokenBucket::default(),
             waiting_since: None,
@@ -333,11 +344,29 @@ impl Connection {
         }
     }
 
-    /// Reads all available messages. After an `Err` the connection is over.
-    pub(crate) fn read(&mut self, received: &mut Vec<Received>, now: Instant) -> io::Result<()> {
+    /// Reads the available messages, and the arrival of each. After an `Err` the connection is over.
+    pub(crate) fn read(
+        &mut self,
+        received: &mut Vec<Received>,
+        arrivals: &mut Vec<Instant>,
+        now: Instant,
+    ) -> io::Result<()> {
+        let read = self.read_chunks(received, arrivals, now);
+        arrivals.resize(received.len(), self.arrived_at);
+        read
+    }
+
+    /// Leaves out the arrivals of the last chunk's messages.
+    fn read_chunks(
+        &mut self,
+        received: &mut Vec<Received>,
+        arrivals: &mut Vec<Instant>,
+        now: Instant,
+    ) -> io::Result<()> {
         let mut chunk = [0; 8 << 10];
         let mut taken = 0;
         loop {
+            arrivals.resize(received.len(), self.arrived_at);
             let count = match self.read_octets(&mut chunk, taken < READ_BUDGET) {
                 Ok(0) => return Err(io::ErrorKind::UnexpectedEof.into()),
                 Ok(count) => count,
@@ -393,15 +422,19 @@ impl Connection {
     /// Reads from the socket if `may_fetch` is set, and otherwise only octets that TLS has buffered: the kernel does
     /// not report these as readable.
     fn read_octets(&mut self, chunk: &mut [u8], may_fetch: bool) -> io::Result<usize> {
+        let mut stream = StampedReader {
+            stream: &self.stream,
+            arrived_at: &mut self.arrived_at,
+        };
         match &mut self.tls {
             Some(tls) => {
-                let read = tls.read(&mut self.stream, chunk, may_fetch, &mut self.unsent);
+                let read = tls.read(&mut stream, chunk, may_fetch, &mut self.unsent);
                 if self.unsent.len() > WRITE_BOUND {
                     return Err(io::ErrorKind::OutOfMemory.into());
                 }
                 read
             }
-            None if may_fetch => self.stream.read(chunk),
+            None if may_fetch => stream.read(chunk),
             None => Err(io::ErrorKind::WouldBlock.into()),
         }
     }
@@ -418,16 +451,35 @@ impl Connection {
 
     /// Sends a message, or keeps it until the peer reads. After an `Err` the connection is over.
     pub(crate) fn send(&mut self, message: &[u8]) -> io::Result<()> {
+        self.queue(message)?;
+        self.flush_if_open()
+    }
+
+    /// Adds a 503 for overload to the next [`Self::flush`]. If the peer reads too slowly, the 503 is dropped, so that the
+    /// connection stays open for the admitted calls.
+    pub(crate) fn queue_refusal(&mut self, message: &[u8]) -> io::Result<()> {
+        if self.unsent.len() > WRITE_BOUND / 2 {
+            return Ok(());
+        }
+        self.queue(message)
+    }
+
+    fn queue(&mut self, message: &[u8]) -> io::Result<()> {
         match &mut self.websocket {
             Some(websocket) => {
                 let frame = websocket.frame(message)?;
-                self.send_octets(&frame)
+                self.queue_octets(&frame)
             }
-            None => self.send_octets(message),
+            None => self.queue_octets(message),
         }
     }
 
     fn send_octets(&mut self, octets: &[u8]) -> io::Result<()> {
+        self.queue_octets(octets)?;
+        self.flush_if_open()
+    }
+
+    fn queue_octets(&mut self, octets: &[u8]) -> io::Result<()> {
         if self.unsent.len() + octets.len() > WRITE_BOUND {
             return Err(io::ErrorKind::OutOfMemory.into());
         }
@@ -435,6 +487,10 @@ impl Connection {
             Some(tls) => tls.write(octets, &mut self.unsent)?,
             None => self.unsent.extend_from_slice(octets),
         }
+        Ok(())
+    }
+
+    fn flush_if_open(&mut self) -> io::Result<()> {
         if self.connecting.as_ref().is_some_and(|one| !one.is_open) {
             return Ok(());
         }

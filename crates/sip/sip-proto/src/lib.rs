@@ -55,8 +55,8 @@ pub use dialog::{Dialog, DialogError, PeerServers, SavedDialog, contact};
 pub use dialog_client::{DialogClient, DialogRequest, RequestOutcome, TooManyOpen, glare_wait};
 pub use dtmf_info::{DTMF_BODIES, DtmfInfoError, dtmf_from_info};
 pub use endpoint::{
-    ALLOW, ClientTx, Counters, Endpoint, EndpointConfig, Event, Failure, LARGE_OCTETS, Reply,
-    SESSION_BODIES, ServerTx,
+    ALLOW, ClientTx, Counters, Endpoint, EndpointConfig, Event, Failure, InputLag, LARGE_OCTETS,
+    Reply, SESSION_BODIES, ServerTx,
 };
 pub use flow::{Flow, PeerName, Transmit, Transport};
 pub use header_name::HeaderName;

@@ -11,13 +11,14 @@ use bytes::Bytes;
 use nix::libc;
 use nix::sys::epoll::EpollFlags;
 use tandem_health::{Check, Incident};
-use tandem_sip_proto::{Failure, Flow, Message, Transport};
+use tandem_sip_proto::{Endpoint, Failure, Flow, Message, Transport};
 
 use super::{FIRST_CONNECTION, Shard, TransactionUser, WAKER, spare_descriptor, watch};
 use crate::bound::Bound;
 use crate::datagram_reader::DatagramReader;
 use crate::icmp;
 use crate::inbox::{Input, TransportEvent};
+use crate::overload::MAX_STALL;
 use crate::received::Received;
 use crate::tcp::canonical;
 
@@ -71,7 +72,7 @@ impl<T: TransactionUser> Shard<T> {
         let (Bound::Udp(socket), address) = &shared.sockets[index] else {
             return;
         };
-        reader.read(socket, *address, |datagram| {
+        let last = reader.read(socket, *address, |datagram| {
             let peer = canonical(datagram.peer);
             let local = SocketAddr::new(datagram.local, address.port());
             let flow = Flow {
@@ -83,6 +84,7 @@ impl<T: TransactionUser> Shard<T> {
             };
             self.screen_datagram(datagram.octets, flow, datagram.arrived_at);
         });
+        self.unread.set_socket(index as u64, last);
         self.deliver();
     }
 
@@ -194,6 +196,7 @@ impl<T: TransactionUser> Shard<T> {
     pub(super) fn handle_connection(&mut self, id: u64, flags: EpollFlags) {
         let now = Instant::now();
         let mut received = Vec::new();
+        let mut arrivals = Vec::new();
         let Some(connection) = self.connections.get_mut(id) else {
             return;
         };
@@ -203,7 +206,7 @@ impl<T: TransactionUser> Shard<T> {
         } else {
             Ok(())
         };
-        let read = flushed.and_then(|()| connection.read(&mut received, now));
+        let read = flushed.and_then(|()| connection.read(&mut received, &mut arrivals, now));
         let failure = connection.failure(read.as_ref().err());
         if let Err(error) = &read
             && matches!(failure, Failure::Tls(_))
@@ -215,13 +218,32 @@ impl<T: TransactionUser> Shard<T> {
             // The ACK of a response that came with the end needs another connection.
             connection.mark_ended();
         }
+        // A full socket makes the peer hold its messages back, and their stamps do not show that wait. So once a connection
+        // has not been empty for longer than a stall, all further time counts for its messages.
+        let latest = self
+            .unread
+            .unread_since(id)
+            .map_or(now, |since| since + MAX_STALL);
+        // The connection of a stranger delays no timer. It is closed if it keeps a backlog.
+        if connection.last_read.has_used_budget() && self.user.knows(flow.peer.ip()) {
+            self.unread.keep_connection(id, Some(connection.arrived_at));
+        } else {
+            self.unread.clear_connection(id);
+        }
+        if let Some(first) = arrivals.first() {
+            self.unread.note_arrival(*first);
+        }
         self.connections.note_received(id, &received, now);
         let mut is_over = read.is_err();
-        for one in received {
+        for (one, arrived_at) in received.into_iter().zip(arrivals) {
+            if matches!(&one, Received::Message(ack) if Endpoint::acknowledges_overload(ack.bytes()))
+            {
+                continue;
+            }
             // A malformed message ends a TCP or TLS connection, because the start of the next message is unknown. A
             // WebSocket has frames, and can go on.
             is_over |= matches!(one, Received::Malformed(_)) && !flow.transport.is_websocket();
-            self.route(one, flow, now);
+            self.route(one, flow, arrived_at.min(latest));
         }
         self.deliver();
         if is_over {
@@ -264,6 +286,7 @@ impl<T: TransactionUser> Shard<T> {
             "a SIP connection was closed"
         );
         self.connection_shares.remove(id);
+        self.unread.clear_connection(id);
         for flow in waiting {
             self.announce(TransportEvent::Unreachable(flow, failure));
         }

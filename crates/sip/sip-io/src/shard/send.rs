@@ -55,6 +55,28 @@ impl<T: TransactionUser> Shard<T> {
         }
     }
 
+    /// Sends a 503 for overload without a trace. The 503s of one batch share a system call.
+    pub(super) fn send_refusal(&mut self, transmit: Transmit) {
+        let id = transmit.flow.connection;
+        if !transmit.flow.transport.is_reliable() {
+            return self.datagrams.push(transmit);
+        }
+        if self.sender.thread() != 0 {
+            // If the queue is full, the caller gives up by its timer.
+            let _ = self.sender.threads.inboxes[0].post(transmit, Input::Refusal);
+            return;
+        }
+        let Some(connection) = self.connections.get_mut(id) else {
+            return self.send(transmit);
+        };
+        let is_first = !connection.has_unsent();
+        if connection.queue_refusal(&transmit.bytes).is_ok()
+            && let Some(connection) = self.connections.get(id).filter(|_| is_first)
+        {
+            self.set_write_interest(connection, id, true);
+        }
+    }
+
     /// Sends the waiting datagrams, and those that their failures cause.
     pub(super) fn send_datagrams(&mut self) {
         while !self.datagrams.is_empty() {

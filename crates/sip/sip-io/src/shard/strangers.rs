@@ -158,7 +158,7 @@ impl<T: TransactionUser> Shard<T> {
                     .queue
                     .push(sender, waiting, size + OVERHEAD_OCTETS);
                 strangers.dropped_datagrams += u64::from(!is_queued);
-                return;
+                return self.note_queue(flow.peer.ip().into());
             }
             // The peer may just have become known, and its BYE must not overtake its ACK.
             while let Some(earlier) = self.strangers.queue.pop_of(sender) {
@@ -167,6 +167,15 @@ impl<T: TransactionUser> Shard<T> {
             return self.route_datagram(octets, flow, arrived_at);
         }
         self.strangers.queue_datagram(octets, flow, arrived_at);
+    }
+
+    /// Notes how long the datagrams of a known source have waited in the queue.
+    fn note_queue(&mut self, source: Source) {
+        let arrived_at = match self.strangers.queue.oldest_of(Sender::Datagrams(source)) {
+            Some(Waiting::Datagram(_, _, arrived_at)) => Some(*arrived_at),
+            Some(Waiting::Connection(..)) | None => None,
+        };
+        self.unread.set_queue(source, arrived_at);
     }
 
     /// Reads the connection of a known peer, and pauses that of a stranger until its turn.
@@ -181,10 +190,14 @@ impl<T: TransactionUser> Shard<T> {
         let ReadSize { octets, messages } = connection.last_read;
         let sender = Sender::Connections(peer.into());
         let requests = as_requests(octets).max(messages);
-        if self.user.knows(peer)
+        let is_known = self.user.knows(peer);
+        if is_known
             && (self.user.lists(peer) || !self.strangers.demotes(sender, requests, Instant::now()))
         {
             return self.handle_connection(id, flags);
+        }
+        if is_known {
+            self.unread.queue_connection(id);
         }
         if self.strangers.paused.insert(id) {
             // Errors cannot be masked, but are reported only once this way. After a failure, epoll just repeats its report.
@@ -336,6 +349,10 @@ impl<T: TransactionUser> Shard<T> {
     fn serve(&mut self, waiting: Waiting) {
         match waiting {
             Waiting::Datagram(octets, flow, arrived_at) => {
+                let source = flow.peer.ip().into();
+                if self.unread.has_queue(source) {
+                    self.note_queue(source);
+                }
                 self.route_datagram(octets, flow, arrived_at)
             }
             Waiting::Connection(id, flags) => self.resume_connection(id, flags),
@@ -351,6 +368,10 @@ impl<T: TransactionUser> Shard<T> {
         };
         self.set_write_interest(connection, id, connection.has_unsent());
         if self.user.knows(connection.peer.ip()) {
+            // Its further octets wait for another turn, which must not delay all timers.
+            if connection.last_read.has_used_budget() {
+                self.unread.keep_connection(id, None);
+            }
             return;
         }
         let sender = Sender::Connections(connection.peer.ip().into());

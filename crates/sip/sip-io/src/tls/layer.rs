@@ -1,5 +1,4 @@
-use std::io::{self, Read as _, Write as _};
-use std::net::TcpStream;
+use std::io::{self, Read, Write as _};
 use std::sync::Arc;
 
 use rustls::{Connection, ServerConfig, ServerConnection};
@@ -31,7 +30,7 @@ impl TlsLayer {
     /// to `unsent`. `Ok(0)`: the peer has closed the session. `WouldBlock`: nothing to read.
     pub(crate) fn read(
         &mut self,
-        stream: &mut TcpStream,
+        stream: &mut dyn Read,
         chunk: &mut [u8],
         may_fetch: bool,
         unsent: &mut Vec<u8>,

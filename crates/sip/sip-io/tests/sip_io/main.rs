@@ -1,5 +1,6 @@
 //! Tests of SIP over real sockets.
 
 mod outbound;
+mod stalls;
 mod tls;
 mod transports;

@@ -104,7 +104,7 @@ impl Server {
 }
 
 /// A request from a phone that listens at `sent_by`.
-fn request(method: &str, transport: &str, sent_by: SocketAddr, number: u32) -> String {
+pub(crate) fn request(method: &str, transport: &str, sent_by: SocketAddr, number: u32) -> String {
     format!(
         "{method} sip:someone@example.com SIP/2.0\r\n\
          Via: SIP/2.0/{transport} {sent_by};branch=z9hG4bK-{number}\r\n\

@@ -18,7 +18,7 @@ mod shares;
 mod tests;
 
 use std::collections::VecDeque;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 
@@ -64,6 +64,9 @@ pub struct Endpoint {
     deadlines: Deadlines<u64>,
     transmits: VecDeque<Transmit>,
     events: VecDeque<Event>,
+    /// See [`Self::take_shed_call`].
+    shed_call: Option<Message>,
+    input_lag: InputLag,
     /// Responses are written here.
     buffer: Vec<u8>,
     next_id: u64,
@@ -102,6 +105,17 @@ impl Default for EndpointConfig {
             refused: RefusedNetworks::default(),
         }
     }
+}
+
+/// How long the oldest input that is not handled yet has waited in this node. A peer has missed a deadline only if that
+/// deadline is even older: until then, its message may be among that input.
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct InputLag {
+    /// For the sockets and the queues between threads. No single peer can keep this high, so any timer may wait for it.
+    pub of_sockets: Duration,
+    /// Also counts input that a known peer has to queue with the strangers, or cannot send because its connection is full.
+    /// A peer can keep this high, so a timer that waits for it needs another bound.
+    pub of_peers: Duration,
 }
 
 /// Identifies a server transaction.
@@ -241,6 +255,8 @@ impl Endpoint {
             deadlines: Deadlines::default(),
             transmits: VecDeque::new(),
             events: VecDeque::new(),
+            shed_call: None,
+            input_lag: InputLag::default(),
             buffer: Vec::new(),
             next_id: 0,
             counters: Counters::default(),
@@ -256,6 +272,23 @@ impl Endpoint {
     /// transaction. All other messages are handled as usual, because they complete or end calls.
     pub fn handle_late_message(&mut self, message: Message, flow: Flow, now: Instant) {
         self.receive(message, flow, true, now);
+    }
+
+    /// The INVITE of a new call, if the last message was one and has got 503 for overload. A retransmission of a late
+    /// INVITE is not returned again.
+    pub fn take_shed_call(&mut self) -> Option<Message> {
+        self.shed_call.take()
+    }
+
+    /// Set by the reader of the sockets, for the timers of the transaction user.
+    pub fn set_input_lag(&mut self, lag: InputLag) {
+        self.input_lag = lag;
+    }
+
+    /// Zero unless the node is behind.
+    #[must_use]
+    pub fn input_lag(&self) -> InputLag {
+        self.input_lag
     }
 
     fn receive(&mut self, message: Message, flow: Flow, is_late: bool, now: Instant) {

@@ -151,10 +151,12 @@ impl Endpoint {
             Method::Ack => self.handle_ack(request, flow),
             Method::Cancel => self.handle_cancel(request, key, flow, now),
             Method::Invite | Method::Bye if self.handle_repetition(&request, key, flow) => {}
-            Method::Invite
-                if is_outside_dialog(&request) && self.was_ever_late(key, is_late, now) =>
-            {
+            // A retransmission that has crossed the 503 must not become a call, because the caller has gone elsewhere.
+            Method::Invite if is_outside_dialog(&request) && self.was_late(key, now) => {
                 self.refuse_overloaded(&request, flow, RETRY_LATE_AFTER_S)
+            }
+            Method::Invite if is_late && is_outside_dialog(&request) => {
+                self.refuse_late(request, key, flow, now)
             }
             Method::Invite
             | Method::Bye
@@ -201,16 +203,21 @@ impl Endpoint {
         true
     }
 
-    /// Whether this copy of an INVITE is late, or an earlier one was. Records a late one for T2. A retransmission that
-    /// has crossed the 503 must not become a call, because the caller has gone elsewhere.
-    fn was_ever_late(&mut self, key: Key, is_late: bool, now: Instant) -> bool {
+    /// Whether an earlier copy of an INVITE was late.
+    fn was_late(&mut self, key: Key, now: Instant) -> bool {
         // The table is only read here, so it is cleaned here and needs no timer.
         self.late.handle_timeout(now, |()| {});
-        if is_late && self.late.len() < self.config.max_transactions {
+        self.late.find(key.short(), key).is_some()
+    }
+
+    /// Refuses a late INVITE, and remembers it for T2.
+    fn refuse_late(&mut self, invite: Message, key: Key, flow: Flow, now: Instant) {
+        if self.late.len() < self.config.max_transactions {
             self.late
                 .insert(key.short(), key, (), now + self.config.timing.t2);
         }
-        is_late || self.late.find(key.short(), key).is_some()
+        self.refuse_overloaded(&invite, flow, RETRY_LATE_AFTER_S);
+        self.shed_call = Some(invite);
     }
 
     fn repetition(&self, request: &Message, method: Method<'_>, key: Key) -> Option<Repetition> {
@@ -246,12 +253,12 @@ impl Endpoint {
         );
     }
 
-    /// Whether a datagram is the ACK of a 503 for overload. That has no transaction, so the datagram can be dropped.
+    /// Whether a message is the ACK of a 503 for overload. That has no transaction, so the message can be dropped.
     #[must_use]
-    pub fn acknowledges_overload(datagram: &[u8]) -> bool {
-        datagram.starts_with(b"ACK ")
-            && memchr::memchr_iter(b';', datagram)
-                .any(|at| datagram[at..].starts_with(OVERLOAD_TAG.as_bytes()))
+    pub fn acknowledges_overload(octets: &[u8]) -> bool {
+        octets.starts_with(b"ACK ")
+            && memchr::memchr_iter(b';', octets)
+                .any(|at| octets[at..].starts_with(OVERLOAD_TAG.as_bytes()))
     }
 
     /// Whether the first response to a request was a refusal. The transaction may then be abandoned: if the response is
@@ -402,7 +409,10 @@ impl Endpoint {
         let owner = self.shares.request_owner(&request, flow);
         let admission = self.shares.admission(owner, request.method());
         if admission == Admission::Refused {
-            return self.refuse_overloaded(&request, flow, RETRY_AFTER_S);
+            self.refuse_overloaded(&request, flow, RETRY_AFTER_S);
+            let is_call = request.method() == Method::Invite && is_outside_dialog(&request);
+            self.shed_call = is_call.then_some(request);
+            return;
         }
         let tx = self.begin(request.clone(), key, merge_key, owner, flow, now);
         if admission == Admission::Transient

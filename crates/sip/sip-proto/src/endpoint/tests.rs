@@ -160,7 +160,9 @@ fn retransmission_of_a_late_invite_is_refused() {
     let now = Instant::now();
     let mut endpoint = Endpoint::new(EndpointConfig::default());
     endpoint.handle_late_message(invite.clone(), flow, now);
+    assert!(endpoint.take_shed_call().is_some());
     endpoint.handle_message(invite, flow, now);
+    assert!(endpoint.take_shed_call().is_none(), "a call counts once");
     assert_eq!(endpoint.counters().overloaded, 2);
     assert!(endpoint.poll_event().is_none());
 }
