@@ -31,6 +31,6 @@ pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
 pub use egress::local::LocalRecorder;
 pub use feed::FeedService;
-pub use finder::{CallFinder, Scan, is_page_token, trunk_filter};
+pub use finder::{CallFinder, ExtraFilters, Scan, is_page_token, trunk_filter};
 pub use projects::to_wire::change as project_change;
 pub use projects::{ProjectService, today};

@@ -2,7 +2,7 @@
 
 use tandem_api_base::ApiError;
 use tandem_api_base::messages::to_wire::timestamp;
-use tandem_api_calls::CallView;
+use tandem_api_calls::{CallView, ExtraFilters};
 use tandem_model::normalize;
 use tandem_wire::admin::ListCallsRequest;
 
@@ -48,16 +48,29 @@ impl CallFilter {
         })
     }
 
-    /// A wider filter that the databases can apply. It selects numbers by their beginning, and the calls that overlap a period.
-    pub(crate) fn to_request(&self) -> ListCallsRequest {
-        let which = match self.status {
+    fn which(&self) -> &'static str {
+        match self.status {
             None => "all",
             Some("queued" | "ringing") => "ringing",
             Some("in-progress") => "active",
             Some(_) => "ended",
-        };
+        }
+    }
+
+    pub(crate) fn to_extra(&self) -> ExtraFilters {
+        let end_status = self.status.filter(|_| self.which() == "ended");
+        ExtraFilters {
+            end_status: end_status.unwrap_or_default().to_owned(),
+            has_whole_numbers: true,
+            ..ExtraFilters::default()
+        }
+    }
+
+    /// With [`Self::to_extra`], the filter that the databases apply. It is wider only by the calls that were live at a
+    /// bound of a period.
+    pub(crate) fn to_request(&self) -> ListCallsRequest {
         ListCallsRequest {
-            which: which.to_owned(),
+            which: self.which().to_owned(),
             from: self.from.clone().unwrap_or_default(),
             to: self.to.clone().unwrap_or_default(),
             since: self.start.since.max(self.end.since).map(timestamp),

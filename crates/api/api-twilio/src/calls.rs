@@ -26,7 +26,7 @@ use crate::call_filter::CallFilter;
 use crate::error::TwilioCode;
 use crate::form::{Form, wrong};
 use crate::from_wire::{self, Update};
-use crate::page::Paging;
+use crate::page::{Paging, SHORT_PAGE};
 use crate::to_wire::{CallResource, call_sid};
 
 /// The beginning of the name of a new call's room.
@@ -132,9 +132,13 @@ impl Calls {
             .unwrap_or_default();
         let scan = self
             .finder
-            .scan(context, request, paging.wanted(), &|call| {
-                filter.passes(call)
-            })
+            .scan(
+                context,
+                request,
+                filter.to_extra(),
+                paging.wanted(),
+                &|call| filter.passes(call),
+            )
             .await?;
         let calls: Vec<_> = scan
             .calls
@@ -142,11 +146,14 @@ impl Calls {
             .skip(paging.skipped())
             .map(|call| CallResource::new(call, context.caller.key()))
             .collect();
-        // Some libraries would take an empty page for the end of the list.
-        if calls.is_empty() && scan.next_token.is_some() {
-            return Err(ApiError::invalid(
-                "the search has stopped before it found a call for this page: narrow the list with StartTime> and StartTime<",
-            ));
+        if scan.next_token.is_some() && scan.calls.len() < paging.wanted() {
+            // The token would continue at an earlier page than the requested one.
+            if scan.calls.len() < paging.skipped() {
+                return Err(ApiError::invalid(
+                    "the search has stopped before this Page: follow next_page_uri from the first page",
+                ));
+            }
+            form.add_warning(SHORT_PAGE.to_owned());
         }
         for warning in scan.warnings {
             form.add_warning(warning);

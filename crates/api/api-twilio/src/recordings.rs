@@ -22,7 +22,7 @@ use tandem_wire::livekit::{
 use crate::calls::Calls;
 use crate::form::{Form, wrong};
 use crate::from_wire;
-use crate::page::Paging;
+use crate::page::{Paging, SHORT_PAGE};
 use crate::path::PATH_PREFIX;
 use crate::time_filter::TimeFilter;
 use crate::to_wire::call_sid;
@@ -152,14 +152,19 @@ impl Recordings {
         // A deleted recording leaves nothing behind, so both values give the same list.
         form.take_flag("IncludeSoftDeleted")?;
         let created = TimeFilter::take(form, "DateCreated")?;
-        let found = match form.take("CallSid") {
-            Some(call) => {
-                let ids = self.ids_of_call(context, &call).await?.unwrap_or_default();
-                self.read_each(context, &ids, created, paging).await?
-            }
-            None => self.scan(context, created, paging).await?,
+        if let Some(call) = form.take("CallSid") {
+            let ids = self.ids_of_call(context, &call).await?.unwrap_or_default();
+            let found = self.read_each(context, &ids, created, paging).await?;
+            return Ok(self.page(context, found, paging));
+        }
+        let (found, stop) = self.scan(context, created, paging).await?;
+        let Some(stop) = stop else {
+            return Ok(self.page(context, found, paging));
         };
-        Ok(self.page(context, found, paging))
+        form.add_warning(SHORT_PAGE.to_owned());
+        let page = found.iter().skip(paging.skipped());
+        let page = Vec::from_iter(page.map(|info| self.resource(info, context)));
+        Ok(paging.to_json("recordings", &page, Some(&stop.token)))
     }
 
     pub(crate) async fn list_of_call(
@@ -185,13 +190,14 @@ impl Recordings {
         )
     }
 
-    /// Reads the recordings of all calls until it knows whether another page follows.
+    /// Reads the recordings of all calls until it knows whether another page follows. Also returns the position at which
+    /// it has stopped short of that.
     async fn scan(
         &self,
         context: &Context,
         created: TimeFilter,
         paging: &Paging,
-    ) -> Result<Vec<EgressInfo>, ApiError> {
+    ) -> Result<(Vec<EgressInfo>, Option<TokenPagination>), ApiError> {
         // Ids sort by the millisecond of their start, so the search can begin at the end of the period.
         let too_late = created
             .before
@@ -221,12 +227,15 @@ impl Recordings {
             found.extend(batch.items.into_iter().filter(passes));
             page_token = batch.next_page_token;
             if page_token.is_none() || is_past_period || found.len() > paging.wanted() {
-                return Ok(found);
+                return Ok((found, None));
             }
         }
-        Err(ApiError::invalid(format!(
-            "the next {MAX_SCANNED} recordings do not fill this page: narrow the list with DateCreated> and DateCreated<"
-        )))
+        if found.len() < paging.skipped() {
+            return Err(ApiError::invalid(format!(
+                "the first {MAX_SCANNED} recordings do not reach this Page: follow next_page_uri from the first page"
+            )));
+        }
+        Ok((found, page_token))
     }
 
     /// Like [`Self::scan`], for the recordings with these ids, of which the oldest comes first.

@@ -89,7 +89,7 @@ pub(crate) fn status(call: &CallView) -> &'static str {
         CallState::Ringing => "ringing",
         CallState::Active => "in-progress",
         CallState::Ended => {
-            tandem_twiml::end_status(was_answered, call.final_status(), call.reason())
+            tandem_model::end_status(was_answered, call.final_status(), call.reason())
         }
     }
 }

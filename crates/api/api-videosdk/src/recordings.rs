@@ -131,8 +131,12 @@ impl Recordings {
             });
             found.extend(items);
             list.page_token = listed.message.next_page_token;
-            if list.page_token.is_none() || found.len() > page.end() || read >= MAX_LISTED {
+            let is_done = list.page_token.is_none() || found.len() > page.end();
+            if is_done || read >= MAX_LISTED {
                 let mut answer = Answer::from(page.select(found.into_iter(), Recording::new));
+                if !is_done {
+                    answer.warnings.push("partial answer: the search has stopped before the oldest recordings: set roomId".to_owned());
+                }
                 if filter.with_transcription == Some("true") {
                     answer.warnings.push(ignored("withTranscription"));
                 }

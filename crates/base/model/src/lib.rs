@@ -19,6 +19,7 @@ mod conversation;
 mod dial_through;
 mod dialtone;
 mod end_cause;
+mod end_status;
 mod erasure;
 mod header_rules;
 mod hold;
@@ -87,6 +88,7 @@ pub use conference::{
 pub use conversation::{Conversation, Speaker, SpeechEvent, Utterance, VoiceRole};
 pub use dialtone::Dialtone;
 pub use end_cause::{EndCause, Q850Cause};
+pub use end_status::end_status;
 pub use erasure::Erasure;
 pub use header_rules::{HeaderRules, IncludeHeaders};
 pub use hold::Hold;

@@ -35,7 +35,7 @@ pub use script::{
     Action, ConferenceReport, ConversationEvent, DialOutcome, RecordingScope, Script, ScriptChange,
     ScriptError, StreamEnd, StreamId, Trigger,
 };
-pub use status::{end_status, rfc2822};
+pub use status::rfc2822;
 pub use tandem_ssml::SpokenText;
 pub use verb::{
     Address, Callee, Conference, Cue, Dial, DialAnswer, DialOptions, Gather, Play, Prompt, Record,

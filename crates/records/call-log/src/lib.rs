@@ -31,4 +31,4 @@ pub use query::{CallFilter, CallKey, CallPosition, CallQuery};
 pub use record::{
     CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times, VerdictRecord,
 };
-pub use sink::{RecordChange, RecordSink};
+pub use sink::{RecordChange, RecordSink, ShedCall};

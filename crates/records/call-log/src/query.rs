@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::ops::RangeInclusive;
 
 use tandem_model::{
-    DispatchRuleId, PartyNumbers, PhoneNumber, ReasonCode, RoomName, Timestamp, TrunkId,
+    DispatchRuleId, PartyNumbers, PhoneNumber, ReasonCode, RoomName, Timestamp, TrunkId, end_status,
 };
 
 use crate::{CallDetails, CallRecord, CallState, Direction, Times, VerdictRecord};
@@ -23,7 +23,14 @@ pub enum CallKey<'a> {
     },
 }
 
-impl CallKey<'_> {
+impl<'a> CallKey<'a> {
+    /// The `Call-ID` or the identity.
+    pub(crate) fn name(self) -> &'a str {
+        match self {
+            Self::SipCallId(name) | Self::Participant { identity: name, .. } => name,
+        }
+    }
+
     /// Whether a call with these `Call-ID`s, this identity and this room meets the criterion.
     pub(crate) fn matches<'b>(
         self,
@@ -65,6 +72,13 @@ pub struct CallQuery<'a> {
     pub to: String,
     /// A part of either number.
     pub number: String,
+    /// Whether [`Self::from`] and [`Self::to`] are whole numbers. A leading `+` makes no difference then.
+    pub has_whole_numbers: bool,
+    /// A part of either number or of the room, in lower case. Only letters of ASCII match in any case. With
+    /// [`Self::hides_numbers`], all calls with a hidden number match, and the requester must check their masked texts.
+    pub text: &'a str,
+    /// The [`end_status`] of the call. Live calls never match.
+    pub end_status: &'a str,
     /// Whether hidden numbers match no part, so that a search cannot reveal them.
     pub hides_numbers: bool,
     /// The whole `Call-ID`.
@@ -211,6 +225,14 @@ impl CallQuery<'_> {
             && is(self.agent, call.details.agent.as_deref())
             && self.matches_outcome(call)
             && self.matches_numbers(call)
+            && self.matches_text(call)
+    }
+
+    fn matches_text(&self, call: &CallSummary<'_>) -> bool {
+        let has_text = |text: &&str| text.to_ascii_lowercase().contains(self.text);
+        self.text.is_empty()
+            || (self.hides_numbers && call.details.is_number_hidden)
+            || [call.from, call.to, call.room].iter().any(has_text)
     }
 
     /// At a trunk that the call has left, the status is that of its last attempt there.
@@ -232,7 +254,17 @@ impl CallQuery<'_> {
     fn matches_outcome(&self, call: &CallSummary<'_>) -> bool {
         let is_poor = |max: f32| call.mos.is_some_and(|mos| mos <= max);
         let has_reason = |wanted| call.reason == Some(wanted) || call.notices.contains(&wanted);
-        self.max_mos.is_none_or(is_poor) && self.reason.is_none_or(has_reason)
+        let status = || {
+            end_status(
+                call.times.answered.is_some(),
+                call.final_status,
+                call.reason,
+            )
+        };
+        self.max_mos.is_none_or(is_poor)
+            && self.reason.is_none_or(has_reason)
+            && (self.end_status.is_empty()
+                || (call.state == CallState::Ended && status() == self.end_status))
     }
 
     fn matches_numbers(&self, call: &CallSummary<'_>) -> bool {
@@ -245,7 +277,14 @@ impl CallQuery<'_> {
         let to = |part: &str| {
             part.is_empty() || (!is_hidden(Direction::Outbound) && has_part(call.to, part))
         };
-        from(&self.from) && to(&self.to) && (from(&self.number) || to(&self.number))
+        let is_whole = |number: &str, part: &str| {
+            part.is_empty() || number.trim_start_matches('+') == part.trim_start_matches('+')
+        };
+        from(&self.from)
+            && to(&self.to)
+            && (from(&self.number) || to(&self.number))
+            && (!self.has_whole_numbers
+                || (is_whole(call.from, &self.from) && is_whole(call.to, &self.to)))
     }
 
     /// The latest `limit` matching calls before a position, latest first.

@@ -1,6 +1,6 @@
 //! The interface through which changed call records reach a database. The crate `call-store` implements it.
 
-use tandem_model::{ProjectId, Residency, SpeechUsage};
+use tandem_model::{ProjectId, ReasonCode, Residency, SpeechUsage, TrunkId};
 
 use crate::CallRecord;
 
@@ -23,6 +23,15 @@ pub enum RecordChange {
     Amended,
 }
 
+/// An inbound call that an overloaded node has refused. It counts in the statistics, but has no record there.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct ShedCall {
+    pub project: ProjectId,
+    /// `None` if the INVITE does not prove that it came over one.
+    pub trunk: Option<TrunkId>,
+    pub reason: ReasonCode,
+}
+
 /// Receives the records that are to be stored.
 pub trait RecordSink: Send + Sync {
     /// Called on a SIP thread while the record is locked, so it must not block.
@@ -30,6 +39,9 @@ pub trait RecordSink: Send + Sync {
 
     /// Bills speech whose call has no record at this node any more. It must not block either.
     fn add_late_speech(&self, project: ProjectId, usage: SpeechUsage);
+
+    /// Counts a call in the statistics. It must not block either.
+    fn count_shed(&self, call: ShedCall);
 }
 
 /// The fields whose change makes a live call be stored again. Copying them allocates nothing.

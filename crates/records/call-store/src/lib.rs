@@ -26,6 +26,7 @@ mod reader;
 mod recordings;
 mod replay;
 mod replication;
+mod shed;
 mod spool;
 mod sql;
 mod stats;

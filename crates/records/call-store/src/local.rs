@@ -1,9 +1,12 @@
 //! The node's own database: one file of SQLite.
 
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
+use std::sync::{Arc, Mutex};
+use std::time::{Instant, SystemTime};
 
 use tandem_disk::Space;
+use tandem_tasks::lock;
 
 use crate::gaps::{EPOCH, GapCause, GapFiles};
 use crate::sql::{DamagedFile, Sql as _, Sqlite};
@@ -21,6 +24,26 @@ const LOW_FREE_BYTES: u64 = 1 << 30;
 pub(crate) struct LocalFile {
     path: PathBuf,
     gaps: GapFiles,
+    /// Unused reading connections, at most as many as have read at once. Clones share them.
+    idle: Arc<Mutex<Vec<(FileVersion, Sqlite)>>>,
+}
+
+/// Changes when a repair replaces the file, and when it is written. A connection would go on reading the former file,
+/// and its cache would hide new damage. SQLite itself writes the file only at checkpoints.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct FileVersion {
+    inode: u64,
+    modified: SystemTime,
+}
+
+impl FileVersion {
+    fn of(path: &Path) -> Option<Self> {
+        let file = path.metadata().ok()?;
+        Some(Self {
+            inode: file.ino(),
+            modified: file.modified().ok()?,
+        })
+    }
 }
 
 impl LocalFile {
@@ -28,6 +51,7 @@ impl LocalFile {
         Self {
             path: dir.join("calls.db"),
             gaps: GapFiles::in_dir(dir),
+            idle: Arc::default(),
         }
     }
 
@@ -41,19 +65,41 @@ impl LocalFile {
         size_that_fits(self.size(), Space::measure(&self.path).ok()?)
     }
 
-    pub(crate) fn for_reading(&self, deadline: Instant) -> Result<Sqlite, StoreError> {
-        let opened = Sqlite::for_reading(&self.path, Some(deadline));
+    /// Runs `read` on an idle connection, or else on a new one. Opening one costs several times as much as finding a call,
+    /// because SQLite parses the schema and each statement.
+    pub(crate) fn read<T>(
+        &self,
+        deadline: Instant,
+        read: impl FnOnce(&mut Sqlite) -> Result<T, StoreError>,
+    ) -> Result<T, StoreError> {
+        // Before the opening, so that a file which is replaced in between gets another connection next time.
+        let version = FileVersion::of(&self.path);
+        let idle = std::iter::from_fn(|| lock(&self.idle).pop())
+            .find(|(of_idle, _)| Some(*of_idle) == version);
+        let opened = idle.map_or_else(|| Sqlite::for_reading(&self.path), |(_, sqlite)| Ok(sqlite));
         // The new file would give a part of the records as if it were all. This is checked after the opening, because a
         // repair may begin just before it.
         if DamagedFile::beside(&self.path).is_some() {
             return Err(StoreError::UnderRepair);
         }
-        opened
+        let mut sqlite = opened?;
+        sqlite.set_deadline(deadline)?;
+        let found = read(&mut sqlite)?;
+        if let Some(version) = version.filter(|_| !sqlite.is_in_transaction()) {
+            lock(&self.idle).push((version, sqlite));
+        }
+        Ok(found)
+    }
+
+    /// Call it before the writing connection is closed. Only the last connection moves the write-ahead log into the file,
+    /// and a reading one cannot.
+    pub(crate) fn close_idle(&self) {
+        lock(&self.idle).clear();
     }
 
     /// The *origin* of the file, which is its random id; `None` if it is missing or cannot be read.
     pub(crate) fn origin(&self) -> Option<u64> {
-        let sqlite = Sqlite::for_reading(&self.path, None).ok();
+        let sqlite = Sqlite::for_reading(&self.path).ok();
         let mut sqlite = sqlite.or_else(|| DamagedFile::beside(&self.path)?.open())?;
         sqlite.number("SELECT origin FROM identity", &[]).ok()?
     }
@@ -78,6 +124,7 @@ impl LocalFile {
     /// Replaces a damaged file by a new one with all records that can be read. The damaged one stays beside it.
     pub(crate) fn repair(&self, origin: u64) -> Result<Sqlite, StoreError> {
         self.gaps.note(GapCause::Damaged, EPOCH);
+        self.close_idle();
         DamagedFile::set_aside(&self.path)?;
         self.for_writing(origin)
     }

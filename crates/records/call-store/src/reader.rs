@@ -35,8 +35,7 @@ pub(crate) struct Databases {
     progress: Arc<Progress>,
     local: LocalFile,
     postgres: Option<Server>,
-    /// Unused connections, at most [`MAX_READS`]. SQLite needs no pool, because opening its file is cheap, and a repair
-    /// replaces it.
+    /// Unused connections to PostgreSQL, at most [`MAX_READS`].
     idle: Mutex<Vec<Postgres>>,
     local_turns: Arc<Semaphore>,
     postgres_turns: Arc<Semaphore>,
@@ -127,10 +126,7 @@ impl Databases {
     }
 
     fn read_local<T>(&self, deadline: Instant, read: &impl Read<T>) -> Result<T, StoreError> {
-        let found = self
-            .local
-            .for_reading(deadline)
-            .and_then(|mut sqlite| read(&mut sqlite));
+        let found = self.local.read(deadline, |sqlite| read(sqlite));
         if matches!(found, Err(StoreError::Damaged)) {
             self.progress.see_damage();
         }

@@ -56,6 +56,11 @@ impl Dimension {
         name.parse().ok()
     }
 
+    /// The total is not split, so that its peak is that of all trunks together. Usage is never read for one trunk.
+    pub(crate) fn is_split_by_trunk(self) -> bool {
+        !matches!(self, Self::All | Self::PeerKind)
+    }
+
     fn key<'a>(self, record: &'a CallRecord, region: &'a str) -> Option<&'a str> {
         match self {
             Self::All => None,
@@ -88,10 +93,7 @@ pub(crate) struct Group<'a> {
 impl<'a> Group<'a> {
     /// The group of a call that a gateway in `region` has handled.
     pub(crate) fn of(dimension: Dimension, record: &'a CallRecord, region: &'a str) -> Self {
-        // The total is not split, so that its peak is that of all trunks together. Nobody asks for the usage of one trunk.
-        let trunk = record
-            .trunk()
-            .filter(|_| !matches!(dimension, Dimension::All | Dimension::PeerKind));
+        let trunk = record.trunk().filter(|_| dimension.is_split_by_trunk());
         Self {
             dimension: dimension.name_in(record.id.project()),
             key: dimension
@@ -243,6 +245,14 @@ impl Sums {
         let speech = record.details.speech;
         sums.set(Sum::TranscriptionMillis, speech.transcription_ms.into());
         sums.set(Sum::SpeechCharacters, speech.speech_characters.into());
+        sums
+    }
+
+    /// The sums of calls that an overloaded node has refused.
+    pub(crate) fn of_shed(calls: u64) -> Self {
+        let mut sums = Self::default();
+        sums.set(Sum::Attempts, calls.into());
+        sums.set(Sum::NodeFailures, calls.into());
         sums
     }
 

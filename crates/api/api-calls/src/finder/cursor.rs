@@ -90,13 +90,33 @@ pub(super) struct Cursor {
 /// The token with which a node asks another for its part of a page.
 ///
 /// The token of the response has [`Positions`], for the tables in which the search has stopped at its bound.
-#[derive(Default, Debug, Serialize, Deserialize)]
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
 pub(super) struct PartRequest {
     #[serde(flatten)]
     pub(super) positions: Positions,
     /// The number of calls that are wanted.
     #[serde(rename = "n")]
     pub(super) counts: PerTable<usize>,
+}
+
+/// Filters of Twilio's and VideoSDK's lists that `ListCallsRequest` lacks. Each is described at `CallQuery`.
+///
+/// They travel in the token of a [`PartRequest`]. A node with release 0.4.0 ignores them, and sends too many calls.
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ExtraFilters {
+    pub end_status: String,
+    pub has_whole_numbers: bool,
+    pub text: String,
+}
+
+/// The whole token for another node.
+#[derive(Default, Debug, Serialize, Deserialize)]
+pub(super) struct PartToken {
+    #[serde(flatten)]
+    pub(super) part: PartRequest,
+    #[serde(rename = "f", default)]
+    pub(super) filters: ExtraFilters,
 }
 
 /// Reads any of these tokens. An empty text gives the default.

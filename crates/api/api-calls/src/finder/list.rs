@@ -26,7 +26,9 @@ use tandem_model::{PhoneNumber, ProjectScope, ReasonCode, RouteSet};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
-use super::cursor::{self, Cursor, PartRequest, Position, Positions, table_of};
+use super::cursor::{
+    self, Cursor, ExtraFilters, PartRequest, PartToken, Position, Positions, table_of,
+};
 use super::merge::{Merge, Order};
 use crate::call_to_wire::time;
 use crate::call_view::{CallView, listed};
@@ -63,7 +65,7 @@ pub struct Scan {
 
 impl CallFinder {
     /// The latest `wanted` calls that match `request` and pass `filter`. That sees hidden numbers only masked, so a search
-    /// cannot reveal one digit by digit.
+    /// cannot reveal one digit by digit. `filter` must repeat `extra`, which only spares the databases from sending calls.
     ///
     /// # Errors
     /// As [`Self::list`].
@@ -71,10 +73,11 @@ impl CallFinder {
         &self,
         context: &Context,
         request: wire::ListCallsRequest,
+        extra: ExtraFilters,
         wanted: usize,
         filter: &(dyn Fn(&CallView) -> bool + Sync),
     ) -> Result<Scan, ApiError> {
-        let listing = Listing::new(context, &request)?;
+        let listing = Listing::new(context, &request, &extra)?;
         let mut scan = Scan::default();
         let mut start: Cursor = cursor::read(&request.page_token)?;
         let mut scanned = 0;
@@ -121,12 +124,14 @@ impl CallFinder {
         context: &Context,
         request: wire::ListCallsRequest,
     ) -> Outcome<wire::ListCallsResponse> {
-        let listing = Listing::new(context, &request)?;
         // Only the asking node cuts the page, after it has merged the calls of all nodes.
         if context.is_forwarded {
-            let part = cursor::read(&request.page_token)?;
-            return Ok(self.own_part(&listing, &part).await.into());
+            let token: PartToken = cursor::read(&request.page_token)?;
+            let listing = Listing::new(context, &request, &token.filters)?;
+            return Ok(self.own_part(&listing, &token.part).await.into());
         }
+        let extra = ExtraFilters::default();
+        let listing = Listing::new(context, &request, &extra)?;
         let start = cursor::read(&request.page_token)?;
         let limit = PAGE_SIZE.of(request.limit);
         let (mut merge, mut answer) = self
@@ -212,7 +217,10 @@ impl CallFinder {
             return Some(Box::pin(self.own_part(listing, part)).await);
         }
         let request = wire::ListCallsRequest {
-            page_token: write_token(part),
+            page_token: write_token(&PartToken {
+                part: part.clone(),
+                filters: listing.extra.clone(),
+            }),
             ..listing.request.clone()
         };
         let request = Request::protobuf(listing.context, &request);
@@ -281,19 +289,25 @@ impl CallFinder {
 struct Listing<'a> {
     context: &'a Context,
     request: &'a wire::ListCallsRequest,
+    extra: &'a ExtraFilters,
     projects: ProjectScope,
     query: CallQuery<'a>,
     began: Instant,
 }
 
 impl<'a> Listing<'a> {
-    fn new(context: &'a Context, request: &'a wire::ListCallsRequest) -> Result<Self, ApiError> {
+    fn new(
+        context: &'a Context,
+        request: &'a wire::ListCallsRequest,
+        extra: &'a ExtraFilters,
+    ) -> Result<Self, ApiError> {
         context.caller.check(Grant::SipRead)?;
         Ok(Self {
             context,
             request,
+            extra,
             projects: read_scope(&context.caller, request.all_projects)?,
-            query: query(request, hides_numbers(&context.caller))?,
+            query: query(request, extra, hides_numbers(&context.caller))?,
             began: Instant::now(),
         })
     }
@@ -329,7 +343,11 @@ pub fn is_page_token(text: &str) -> bool {
     cursor::read::<Cursor>(text).is_ok()
 }
 
-fn query(request: &wire::ListCallsRequest, hides_numbers: bool) -> Result<CallQuery<'_>, ApiError> {
+fn query<'a>(
+    request: &'a wire::ListCallsRequest,
+    extra: &'a ExtraFilters,
+    hides_numbers: bool,
+) -> Result<CallQuery<'a>, ApiError> {
     Ok(CallQuery {
         states: match request.which.as_str() {
             "" | "all" => &[],
@@ -364,6 +382,9 @@ fn query(request: &wire::ListCallsRequest, hides_numbers: bool) -> Result<CallQu
         from: PhoneNumber::new(&request.from).as_str().to_owned(),
         to: PhoneNumber::new(&request.to).as_str().to_owned(),
         number: PhoneNumber::new(&request.number).as_str().to_owned(),
+        has_whole_numbers: extra.has_whole_numbers,
+        text: &extra.text,
+        end_status: &extra.end_status,
         hides_numbers,
         sip_call_id: &request.sip_call_id,
         statuses: statuses(request.final_status)?,

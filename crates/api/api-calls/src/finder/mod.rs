@@ -22,6 +22,7 @@ use tandem_control_plane::ControlPlane;
 use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
+pub use self::cursor::ExtraFilters;
 pub use self::list::{Scan, is_page_token, trunk_filter};
 use crate::call_to_wire::unknown;
 use crate::call_view::{CallView, RecordDefects};

@@ -14,7 +14,7 @@ use tandem_api_base::forward::other_nodes::{is_unknown_call, unknown_call};
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::rooms::{has_room, remove_caller};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_api_calls::{CallFinder, CallService, CallView, Scan};
+use tandem_api_calls::{CallFinder, CallService, CallView, ExtraFilters, Scan};
 use tandem_call_log::CallRecord;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{DispatchRuleId, RoomName, Timestamp};
@@ -120,7 +120,8 @@ impl Calls {
         wanted: usize,
     ) -> Result<Scan, ApiError> {
         let request = filter.to_request();
-        if filter.session_id.is_some() {
+        let is_type_unknown = filter.direction.is_some() && request.direction.is_empty();
+        if filter.session_id.is_some() || is_type_unknown {
             // Tandem has no sessions, so no call matches one.
             return Ok(Scan::default());
         } else if let Some(id) = filter.id {
@@ -133,8 +134,22 @@ impl Calls {
                 ..Scan::default()
             });
         }
+        // The databases know only the cases of ASCII letters, so they get the longest part that has no others.
+        let parts = filter
+            .search
+            .iter()
+            .flat_map(|text| text.split(|letter: char| !letter.is_ascii()));
+        let extra = ExtraFilters {
+            text: parts
+                .max_by_key(|part| part.len())
+                .unwrap_or_default()
+                .to_owned(),
+            ..ExtraFilters::default()
+        };
         self.finder
-            .scan(context, request, wanted, &|call| filter.matches(call))
+            .scan(context, request, extra, wanted, &|call| {
+                filter.matches(call)
+            })
             .await
     }
 

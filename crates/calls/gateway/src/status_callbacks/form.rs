@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction};
 use tandem_model::{CountryCode, MachinePolicy, PhoneNumber, StatusEvent, VoicePolicy};
-use tandem_twiml::{Target, end_status, rfc2822};
+use tandem_twiml::{Target, rfc2822};
 
 use crate::callbacks::{Fields, FormRequest, field};
 use crate::services::Services;
@@ -141,7 +141,9 @@ fn status(event: StatusEvent, record: &CallRecord) -> &'static str {
         StatusEvent::Initiated => "initiated",
         StatusEvent::Ringing => "ringing",
         StatusEvent::Answered => "in-progress",
-        StatusEvent::Completed => end_status(was_answered, record.final_status, record.reason),
+        StatusEvent::Completed => {
+            tandem_model::end_status(was_answered, record.final_status, record.reason)
+        }
     }
 }
 

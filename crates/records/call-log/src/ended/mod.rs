@@ -5,6 +5,7 @@ mod texts;
 
 use std::collections::HashMap;
 
+use ahash::RandomState;
 use tandem_model::{CallId, ReasonCode, SpeechUsage, Timestamp};
 
 pub(crate) use self::compact::CompactRecord;
@@ -23,6 +24,10 @@ const TEXT_OCTETS_PER_CALL: usize = 256;
 pub(crate) struct EndedCalls {
     /// The ring. The latest call is before `next`.
     calls: Vec<Option<CompactRecord>>,
+    /// For each place of the ring, a Bloom filter of the call's names. A search by name reads these few pages, and not
+    /// the texts of all calls.
+    name_bits: Vec<u64>,
+    hasher: RandomState,
     capacity: usize,
     next: usize,
     len: usize,
@@ -43,6 +48,8 @@ impl EndedCalls {
     pub(crate) fn new(capacity: usize) -> Self {
         Self {
             calls: Vec::with_capacity(capacity),
+            name_bits: Vec::with_capacity(capacity),
+            hasher: RandomState::new(),
             capacity,
             next: 0,
             len: 0,
@@ -75,6 +82,7 @@ impl EndedCalls {
         self.copy_if_pinned(record);
         if self.calls.len() < self.capacity {
             self.calls.push(None);
+            self.name_bits.push(0);
         }
         // A ring of capacity 0 has no slot. It returns here, before the division below.
         let slot = self.calls.get_mut(self.next)?;
@@ -84,6 +92,9 @@ impl EndedCalls {
             self.texts.take(range);
         }
         *slot = Some(CompactRecord::new(record, &mut self.texts));
+        let identity = record.identity.as_deref().unwrap_or_default();
+        let names = record.sip_call_ids().chain([record.id.as_str(), identity]);
+        self.name_bits[self.next] = names.fold(0, |bits, name| bits | self.bits_of(name));
         self.next = (self.next + 1) % self.capacity;
         self.len += usize::from(forgotten.is_none());
         forgotten
@@ -168,6 +179,27 @@ impl EndedCalls {
             .flatten()
             .filter(|compact| !compact.is_erased())
             .map(|compact| Ended::new(compact, &self.texts))
+    }
+
+    /// Like [`Self::latest`], without nearly all calls that have this name neither as id, `Call-ID` nor identity.
+    pub(crate) fn latest_that_may_have(&self, name: &str) -> impl Iterator<Item = Ended<'_>> {
+        let wanted = self.bits_of(name);
+        let places = (0..self.next)
+            .rev()
+            .chain((self.next..self.calls.len()).rev());
+        places
+            .filter(move |place| self.name_bits[*place] & wanted == wanted)
+            .filter_map(|place| self.calls[place].as_ref())
+            .filter(|compact| !compact.is_erased())
+            .map(|compact| Ended::new(compact, &self.texts))
+    }
+
+    /// Up to four bits. A call has three names as a rule, so about one call in a thousand matches by chance.
+    fn bits_of(&self, name: &str) -> u64 {
+        let hash = self.hasher.hash_one(name).to_le_bytes();
+        hash[..4]
+            .iter()
+            .fold(0, |bits, part| bits | 1 << (part % 64))
     }
 
     /// The latest `limit` matching calls before a position, latest first.

@@ -301,6 +301,13 @@ impl CallLog {
         }
     }
 
+    /// Counts a call in the statistics, without a record.
+    pub fn count_shed(&self, call: crate::ShedCall) {
+        if let Some(sink) = self.inner.sink.get() {
+            sink.count_shed(call);
+        }
+    }
+
     /// Sets the number of RTP packets that arrived after the end of a call. Returns the `Call-ID` if the record still
     /// exists.
     pub fn heard_after_end(&self, id: &CallId, packets: u64) -> Option<Box<str>> {
@@ -328,7 +335,8 @@ impl CallLog {
         }
         self.stores().find_map(|store| {
             let ended = lock(store);
-            let found = ended.latest().find(|record| record.id() == id.as_str());
+            let mut candidates = ended.latest_that_may_have(id.as_str());
+            let found = candidates.find(|record| record.id() == id.as_str());
             found.map(|record| record.to_record())
         })
     }
@@ -362,7 +370,7 @@ impl CallLog {
                 let ended = self.stores().filter_map(|store| {
                     let ended = lock(store);
                     let found = ended
-                        .latest()
+                        .latest_that_may_have(key.name())
                         .find(|record| self.sees(record.id()) && record.matches(key));
                     found.map(|record| record.to_record())
                 });

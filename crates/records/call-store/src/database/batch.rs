@@ -28,6 +28,8 @@ pub(super) struct Batch<'a> {
     open_calls: OpenCallChanges<'a>,
     traces: NewTraces,
     stats: StatsChanges,
+    /// Totals of shed calls, with the times of their entries.
+    shed: Vec<(&'a wire::RecordWriter, &'a wire::StoredPeak, u64)>,
     /// By id; `None` for a deleted one.
     recordings: BTreeMap<&'a str, Option<Vec<Value>>>,
     /// Recordings that were deleted while their own node was away.
@@ -46,6 +48,7 @@ impl<'a> Batch<'a> {
             open_calls: OpenCallChanges::default(),
             traces: NewTraces::default(),
             stats: StatsChanges::default(),
+            shed: Vec::new(),
             recordings: BTreeMap::new(),
             deleted_orphans: Vec::new(),
             copied_stats: Vec::new(),
@@ -73,6 +76,9 @@ impl<'a> Batch<'a> {
                 self.refused.add(writer, record, entry.is_repair);
             }
             Some(Change::Trace(trace)) => self.traces.add(trace, entry.unix_nanos),
+            Some(Change::Peak(total)) if crate::shed::is_dimension(&total.dimension) => {
+                self.shed.push((writer, total, entry.unix_nanos));
+            }
             Some(Change::Peak(peak)) => self.stats.add_peak(writer, peak, entry.unix_nanos),
             Some(Change::Recording(recording)) => {
                 self.recordings.insert(
@@ -100,6 +106,9 @@ impl<'a> Batch<'a> {
         self.refused.write(sql, &mut self.stats)?;
         self.open_calls.write(sql)?;
         self.traces.write(sql)?;
+        for (writer, total, unix_nanos) in self.shed {
+            self.stats.add_shed(sql, writer, total, unix_nanos)?;
+        }
         self.stats.write(sql)?;
         // After the additions, because these rows may include the records of this batch.
         stats::merge(sql, &self.copied_stats)?;

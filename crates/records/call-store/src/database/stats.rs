@@ -17,7 +17,7 @@ use crate::gaps::GAP_DIMENSION;
 use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::{Dialect, Row, Sql, Value, placeholders};
 use crate::stats::{Group, SUM_COLUMNS};
-use crate::{Dimension, Period, StoreError, Sums, late_speech};
+use crate::{Dimension, Period, StoreError, Sums, late_speech, shed};
 
 const NANOS: u64 = 1_000_000_000;
 const KEY_COLUMNS: &str =
@@ -103,14 +103,45 @@ impl StatsChanges {
         peak: &wire::StoredPeak,
         unix_nanos: u64,
     ) {
-        let group = Group {
-            dimension: peak.dimension.as_str().into(),
-            key: Some(peak.key.as_str().into()),
-            trunk: Some(peak.trunk_id.as_str().into()),
-            direction: peak.direction.as_str().into(),
-        };
-        let change = self.change(group, writer.origin, unix_nanos);
+        let change = self.change(group_of(peak), writer.origin, unix_nanos);
         change.peak = change.peak.max(peak.calls);
+    }
+
+    /// Adds the calls of a total that neither the database nor this batch has counted yet (`shed.rs`).
+    pub(super) fn add_shed(
+        &mut self,
+        sql: &mut dyn Sql,
+        writer: &wire::RecordWriter,
+        total: &wire::StoredPeak,
+        unix_nanos: u64,
+    ) -> Result<(), StoreError> {
+        let select = "SELECT peak FROM stats WHERE step_seconds = $1 AND dimension = $2 AND start_seconds = $3 \
+            AND key = $4 AND origin = $5 AND trunk_id = $6";
+        let key = [
+            MINUTE.into(),
+            total.dimension.as_str().into(),
+            round_down(unix_nanos / NANOS, MINUTE).into(),
+            total.key.as_str().into(),
+            writer.origin.into(),
+            total.trunk_id.as_str().into(),
+        ];
+        let in_batch = self.change(group_of(total), writer.origin, unix_nanos).peak;
+        // One look-up serves the whole batch, because each is a round trip to PostgreSQL.
+        let counted = match in_batch {
+            0 => sql.number(select, &key)?.unwrap_or(0),
+            in_batch => in_batch.into(),
+        };
+        let highest = counted.max(total.calls.into());
+        self.change(group_of(total), writer.origin, unix_nanos).peak =
+            highest.try_into().unwrap_or(u32::MAX);
+        let sums = Sums::of_shed(highest - counted);
+        for &dimension in Dimension::ALL {
+            let group = shed::group(dimension, total, &writer.region);
+            self.change(group, writer.origin, unix_nanos)
+                .sums
+                .add(sums.values());
+        }
+        Ok(())
     }
 
     fn change(&mut self, group: Group<'_>, origin: u64, unix_nanos: u64) -> &mut Change {
@@ -142,6 +173,15 @@ impl StatsChanges {
         let additions = SUM_COLUMNS.map(|sum| format!("{sum} = stats.{sum} + excluded.{sum}"));
         let upsert = format!("{}, {}", upsert_with_peak(), additions.join(", "));
         sql.execute_each(&upsert, &rows).map(drop)
+    }
+}
+
+fn group_of(peak: &wire::StoredPeak) -> Group<'_> {
+    Group {
+        dimension: peak.dimension.as_str().into(),
+        key: Some(peak.key.as_str().into()),
+        trunk: Some(peak.trunk_id.as_str().into()),
+        direction: peak.direction.as_str().into(),
     }
 }
 

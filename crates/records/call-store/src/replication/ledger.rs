@@ -12,8 +12,8 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use crate::gaps::GAP_DIMENSION;
-use crate::late_speech;
 use crate::period::{HOUR, round_down};
+use crate::{late_speech, shed};
 
 const NANOS: u64 = 1_000_000_000;
 
@@ -162,7 +162,9 @@ fn started_at(entry: &wire::RecordEntry) -> Option<u64> {
             .map(|row| row.start_unix_seconds.saturating_mul(NANOS))
             .min(),
         Change::Peak(peak)
-            if peak.dimension == GAP_DIMENSION || late_speech::is_dimension(&peak.dimension) =>
+            if peak.dimension == GAP_DIMENSION
+                || late_speech::is_dimension(&peak.dimension)
+                || shed::is_dimension(&peak.dimension) =>
         {
             Some(entry.unix_nanos)
         }

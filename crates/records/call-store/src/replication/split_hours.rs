@@ -16,6 +16,7 @@ use tandem_wire::internal::record_entry::Change;
 use tokio::sync::Notify;
 
 use crate::period::{HOUR, MINUTE, round_down};
+use crate::shed;
 
 /// All times are Unix seconds.
 #[derive(Default)]
@@ -55,6 +56,9 @@ impl SplitHours {
                 .filter_map(|entry| match &entry.change {
                     Some(Change::Ended(record) | Change::Refused(record)) => {
                         Some(record.started_unix_nanos / 1_000_000_000)
+                    }
+                    Some(Change::Peak(total)) if shed::is_dimension(&total.dimension) => {
+                        Some(entry.unix_nanos / 1_000_000_000)
                     }
                     Some(_) | None => None,
                 }),

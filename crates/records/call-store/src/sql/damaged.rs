@@ -40,7 +40,7 @@ impl DamagedFile {
     }
 
     pub(crate) fn open(&self) -> Option<Sqlite> {
-        Sqlite::for_reading(&self.path, None).ok()
+        Sqlite::for_reading(&self.path).ok()
     }
 
     /// Runs `salvage` if the file can be opened at all, and then leaves the file to the operator.

@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_call_log::{
     ApplicationRecord, CallDetails, CallKey, CallQuery, CallRecord, CallState, DialAttempt,
-    Direction, Impairment, KeyExchange, MediaReport, QualitySample, SentQuality, TransferRecord,
+    Direction, Impairment, KeyExchange, MediaReport, QualitySample, SentQuality, ShedCall,
+    TransferRecord,
 };
 use tandem_call_store::{
     CallName, ClusterStats, RecordingIndex, RecordingSearch, Scope, Search, Table,
@@ -32,6 +33,7 @@ with_both_databases!(
     moved_and_lost_calls_are_counted_and_found,
     calls_and_stats_of_all_projects,
     speech_after_a_move_is_billed,
+    shed_calls_count_without_records,
     abandoned_call_gets_an_estimated_end,
     outline_gives_way_to_the_open_call,
     guess_never_replaces_a_true_end,
@@ -525,6 +527,34 @@ async fn speech_after_a_move_is_billed(node: Node) {
     );
     // The call itself counts at its new node.
     assert_eq!(node.stats("all", "").await.sums().attempts(), 0);
+}
+
+async fn shed_calls_count_without_records(mut node: Node) {
+    let shed = ShedCall {
+        project: ProjectId::DEFAULT,
+        trunk: Some(trunk(1)),
+        reason: ReasonCode::Overloaded,
+    };
+    node.end(&call(1));
+    for _ in 0..2 {
+        for count in [300, 200] {
+            (0..count).for_each(|_| node.calls.count_shed(shed.clone()));
+            node.reader().await;
+        }
+        node = node.restart().await;
+    }
+    for (dimension, key, attempts) in [
+        ("all", "", 1_001),
+        ("trunk", trunk(1).as_str(), 1_001),
+        ("reason", "overloaded", 1_000),
+    ] {
+        let stats = node.stats(dimension, key).await;
+        assert_eq!(
+            (stats.sums().attempts(), stats.sums().failures(Blame::Node)),
+            (attempts, 1_000)
+        );
+    }
+    assert_eq!(node.all().await, [1]);
 }
 
 async fn abandoned_call_gets_an_estimated_end(node: Node) {

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use tandem_call_log::{CallQuery, CallRecord, DialAttempt};
+use tandem_call_log::{CallLog, CallQuery, CallRecord, DialAttempt};
 use tandem_call_store::{Search, Table};
-use tandem_model::{ProjectScope, RoomName, Timestamp};
+use tandem_model::{PhoneNumber, ProjectScope, ReasonCode, RoomName, Timestamp, end_status};
 use tandem_test_kit::{PostgresServer, until_async};
 
 use crate::records::{call, failed, number_of, trunk};
@@ -15,6 +15,8 @@ with_both_databases!(
     attempts_are_found_at_their_trunk,
     room_is_found_by_its_index,
     damaged_row_does_not_end_the_list,
+    end_status_is_that_of_the_record,
+    whole_numbers_and_parts_of_texts,
 );
 
 const MAX_ROWS: u64 = 100;
@@ -89,6 +91,93 @@ async fn bounded_search_finds_every_match(node: Node) {
         assert!(pages.len() >= 9, "{pages:?}");
     }
     assert_eq!(pages(&node, &with_number("+49300000007"), 2).await, [[7]]);
+}
+
+/// The numbers of the matching calls, on which the database and the memory must agree.
+async fn found(node: &Node, records: &[CallRecord], query: &CallQuery<'_>) -> Vec<u64> {
+    let stored = node.list(Table::Calls, query).await;
+    let memory = CallLog::default();
+    for record in records {
+        memory.begin(record.clone());
+        memory.end(&record.id, record.times.ended.unwrap(), |_| {});
+    }
+    let in_memory = memory.search(query, None, usize::MAX);
+    assert_eq!(Vec::from_iter(in_memory.iter().map(number_of)), stored);
+    stored
+}
+
+async fn end_status_is_that_of_the_record(node: Node) {
+    let mut records = vec![call(0)];
+    for reason in [
+        ReasonCode::NoAnswer,
+        ReasonCode::NodeLost,
+        ReasonCode::Removed,
+        ReasonCode::Declined,
+    ] {
+        for status in [404, 486, 487, 600, 603] {
+            let record = failed(records.len() as u64, status);
+            records.push(CallRecord {
+                reason: Some(reason),
+                ..record
+            });
+        }
+    }
+    records.iter().for_each(|record| node.end(record));
+    for status in ["completed", "no-answer", "canceled", "busy", "failed"] {
+        let has_status = |record: &&CallRecord| {
+            status
+                == end_status(
+                    record.times.answered.is_some(),
+                    record.final_status,
+                    record.reason,
+                )
+        };
+        let expected = Vec::from_iter(records.iter().rev().filter(has_status).map(number_of));
+        let query = CallQuery {
+            end_status: status,
+            ..CallQuery::default()
+        };
+        assert_eq!(found(&node, &records, &query).await, expected, "{status}");
+    }
+}
+
+async fn whole_numbers_and_parts_of_texts(node: Node) {
+    let mut records = Vec::new();
+    for (number, from, room) in [
+        (1, "+4930", "a"),
+        (2, "4930", "Sales-7"),
+        (3, "+49301", "b"),
+        (4, "Anna", "c"),
+    ] {
+        let mut record = call(number);
+        record.parties.from = PhoneNumber::new(from);
+        record.room = RoomName::try_new(room).ok();
+        record.details.is_number_hidden = number == 1;
+        node.end(&record);
+        records.push(record);
+    }
+    for (from, text, hides_numbers, expected) in [
+        ("+4930", "", false, &[2, 1][..]),
+        ("+4930", "", true, &[2]),
+        ("Ann", "", false, &[]),
+        ("", "sales", false, &[2]),
+        ("", "ann", false, &[4]),
+        ("", "ann", true, &[4, 1]),
+        ("", "555", false, &[4, 3, 2, 1]),
+    ] {
+        let query = CallQuery {
+            from: from.to_owned(),
+            has_whole_numbers: true,
+            text,
+            hides_numbers,
+            ..CallQuery::default()
+        };
+        assert_eq!(
+            found(&node, &records, &query).await,
+            expected,
+            "{from} {text}"
+        );
+    }
 }
 
 async fn attempts_are_found_at_their_trunk(node: Node) {

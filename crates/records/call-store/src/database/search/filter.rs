@@ -8,6 +8,12 @@ use tandem_model::ProjectId;
 use crate::database::condition::Condition;
 use crate::sql::{Value, storable};
 
+/// [`tandem_model::end_status`] of a row. Neither an index nor a column has it, because both make each record dearer.
+const END_STATUS: &str = "CASE WHEN answered_ns IS NOT NULL THEN 'completed' \
+    WHEN reason = 'no-answer' THEN 'no-answer' WHEN reason = 'node-lost' THEN 'failed' \
+    WHEN reason = 'removed' OR final_status = 487 THEN 'canceled' \
+    WHEN final_status IN (486, 600, 603) THEN 'busy' ELSE 'failed' END";
+
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Party {
     From,
@@ -38,6 +44,11 @@ pub(super) enum Index {
 }
 
 impl Index {
+    /// Whether only one call has a key. Peers choose the other names, and may repeat them in every call.
+    pub(super) fn is_unique(&self) -> bool {
+        matches!(self, Self::Name("id"))
+    }
+
     /// The name in SQLite, after that of the table.
     pub(super) fn suffix(&self) -> &'static str {
         match self {
@@ -73,6 +84,8 @@ impl Filter {
         filter.require_text("direction", query.direction.map_or("", Direction::name));
         filter.require_text("rule_id", query.rule);
         filter.require_text("agent", query.agent);
+        filter.require_text(END_STATUS, query.end_status);
+        filter.require_part_of_texts(query.text, query.hides_numbers);
         if let Some(reason) = query.reason {
             let values = [reason.code().into(), format!(" {reason} ").as_str().into()];
             filter.require("(reason = ? OR instr(notices, ?) > 0)", values);
@@ -87,8 +100,13 @@ impl Filter {
             let condition = Condition::new("room = ?", [query.room.into()]);
             filter.add_key(Index::Room(storable(query.room)), condition);
         }
-        filter.require_number(Party::To, &query.to, query.hides_numbers);
-        filter.require_number(Party::From, &query.from, query.hides_numbers);
+        for (party, number) in [(Party::To, &query.to), (Party::From, &query.from)] {
+            if query.has_whole_numbers {
+                filter.require_whole_number(party, number, query.hides_numbers);
+            } else {
+                filter.require_number(party, number, query.hides_numbers);
+            }
+        }
         if !query.sip_call_id.is_empty() {
             filter.require_name("sip_call_id", "sip_call_id", query.sip_call_id);
             if query.hides_numbers {
@@ -186,6 +204,37 @@ impl Filter {
             let condition = Condition::new(&format!("instr({digits}, ?) > 0"), [part.into()]);
             self.add_key(Index::NumberPart(party), condition);
         }
+        self.exclude_hidden(party, hides_numbers);
+    }
+
+    fn require_whole_number(&mut self, party: Party, number: &str, hides_numbers: bool) {
+        if !number.is_empty() {
+            let digits = [number.trim_start_matches('+').into()];
+            let condition = Condition::new(&format!("{} = ?", party.digits()), digits);
+            self.add_key(Index::NumberPrefix(party), condition);
+            self.exclude_hidden(party, hides_numbers);
+        }
+    }
+
+    /// As [`CallQuery::text`].
+    fn require_part_of_texts(&mut self, part: &str, hides_numbers: bool) {
+        if part.is_empty() {
+            return;
+        }
+        let [from, to, room] = ["from_number", "to_number", "room"]
+            .map(|column| format!("instr(lower({column}), ?) > 0"));
+        let hidden = if hides_numbers {
+            " OR number_is_hidden = 1"
+        } else {
+            ""
+        };
+        self.require(
+            &format!("({from} OR {to} OR {room}{hidden})"),
+            [part; 3].map(Value::from),
+        );
+    }
+
+    fn exclude_hidden(&mut self, party: Party, hides_numbers: bool) {
         if hides_numbers {
             let hiding_direction = match party {
                 Party::From => Direction::Inbound,

@@ -102,6 +102,7 @@ impl<'a> Walk<'a> {
     pub(super) fn run(mut self) -> Result<(), StoreError> {
         let filter = self.filter;
         match (self.sql.dialect(), filter.keys().first()) {
+            (Dialect::Sqlite, Some(key)) if key.index.is_unique() => self.select_in_all_blocks(key),
             (Dialect::Sqlite, Some(key)) => self.look_up_in_blocks(key, None),
             (Dialect::Sqlite, None) | (Dialect::Postgres, _) => {
                 let key = self.ordered_key()?;
@@ -252,6 +253,16 @@ impl<'a> Walk<'a> {
         }
         let source = self.indexed_by(key.index.suffix());
         self.select(&source, &in_block(block).and(&self.starts()))
+    }
+
+    /// One statement costs less than one for each block, unless so many calls have the key that the latest blocks fill the page.
+    fn select_in_all_blocks(&mut self, key: &Key) -> Result<(), StoreError> {
+        let source = self.indexed_by(key.index.suffix());
+        let blocks = Condition::new(
+            "block IN (SELECT block FROM blocks WHERE name = ?)",
+            [self.table.name().into()],
+        );
+        self.select(&source, &blocks.and(&self.starts()))
     }
 
     fn select_by_row_id(&mut self, row_ids: Condition) -> Result<(), StoreError> {
