@@ -106,7 +106,7 @@ reasons! {
     /// The node has not received the trunks and rules of its cluster.
     NotReady = "not-ready", Node, "The gateway has not received the trunks and rules yet.", "Use another gateway. /readyz of this one tells what it waits for.";
     /// The node has reached its limit of calls, or its records or copies have fallen behind.
-    Overloaded = "overloaded", Node, "The gateway has reached its limit of calls, or cannot store or copy its calls in time.", "Add a gateway, or raise limits.calls. If tandem status says that changes of calls are late, check the processors and the disk.";
+    Overloaded = "overloaded", Node, "The gateway has reached its limit of calls or of calls without an ACK, or cannot set up, store or copy its calls in time.", "Add a gateway, or raise limits.calls. If tandem status says that changes of calls are late, check the processors and the disk.";
     /// The source has too many calls, or too many unconfirmed ones.
     SourceLimit = "source-limit", Caller, "The caller's address has used up its share of calls.", "List the address in the trunk's allowed_addresses, and check that the peer sends ACK.";
     /// The peer violated the SIP protocol.

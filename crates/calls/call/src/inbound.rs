@@ -263,7 +263,9 @@ impl InboundCall {
             Input::PinChecked(check) => self.on_pin_checked(check),
             Input::MediaTimedOut => self.end(480, ReasonCode::MediaTimeout),
             // After a 503 the caller tries another gateway (RFC 3263 §4.3).
-            Input::HangupRequested(ReasonCode::Draining) => self.end(503, ReasonCode::Draining),
+            Input::HangupRequested(reason @ (ReasonCode::Draining | ReasonCode::Overloaded)) => {
+                self.end(503, reason)
+            }
             Input::HangupRequested(reason) => self.end(486, reason),
             Input::EndRequested(status) => {
                 self.requested_end

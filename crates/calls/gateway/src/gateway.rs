@@ -514,6 +514,12 @@ impl TransactionUser for Gateway {
         }
     }
 
+    fn handle_shed_call(&mut self, invite: &Message, flow: Flow) {
+        if contain_panic(|| self.edge.count_shed(invite, flow, ReasonCode::Overloaded)).is_none() {
+            tracing::error!("a shed INVITE has caused a panic, and is not counted");
+        }
+    }
+
     fn handle_keep_alive(&mut self, flow: Flow) {
         let phones = &self.services.phones;
         phones.with_locations(|locations| locations.handle_keep_alive(flow));

@@ -1,5 +1,7 @@
 //! Finds the project of a SIP request outside a dialog.
 
+use std::net::IpAddr;
+
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::{Attempt, Invite, Recipient, RequestUris};
 use tandem_model::{CallId, PinInput, ProjectId};
@@ -34,7 +36,16 @@ pub(crate) fn of_invite(
     info: &CallInfo,
     plane: &ControlPlane,
 ) -> Recipient {
-    let message = invite.message;
+    of_invite_from(invite.flow.peer.ip(), invite.message, info, plane)
+}
+
+/// Like [`of_invite`], for an INVITE without a transaction.
+pub(crate) fn of_invite_from(
+    source: IpAddr,
+    message: &Message,
+    info: &CallInfo,
+    plane: &ControlPlane,
+) -> Recipient {
     let requested = Uri::parse(message.request_uri())
         .map(|uri| uri.user_decoded())
         .unwrap_or_default();
@@ -44,7 +55,7 @@ pub(crate) fn of_invite(
             called: &info.called,
             caller: &info.caller,
             is_private: info.is_private,
-            source: invite.flow.peer.ip(),
+            source,
             pin: PinInput::NotAsked,
             authenticated: None,
             account: None,

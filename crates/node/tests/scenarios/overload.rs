@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use nix::sys::stat::Mode;
 use nix::unistd::mkfifo;
-use serde_json::json;
-use tandem_test_kit::{talk, until};
+use serde_json::{Value, json};
+use tandem_test_kit::{SipSocket, talk, until};
 
 use crate::sip_threads::{await_metric, node, phone};
 use crate::support::{Node, reserve_rtp_ports, write_node_config};
@@ -26,6 +26,21 @@ fn thread_stat(node: &Node, prefix: &str, field: usize) -> Vec<String> {
             Some(value.to_owned())
         })
         .collect()
+}
+
+/// The statistics of the calls that have ended for a reason, once there are some.
+fn await_reason(node: &Node, reason: &str) -> Value {
+    until("the calls are in the statistics", || {
+        let (_, answer) = node.post(
+            "/twirp/tandem.admin.v1.Admin/GetCallStats",
+            &json!({"by": "reason"}),
+        );
+        let group = answer["groups"]
+            .as_array()?
+            .iter()
+            .find(|group| group["key"] == reason)?;
+        Some(group["stats"].clone())
+    })
 }
 
 #[test]
@@ -68,6 +83,37 @@ fn late_invites_get_503_and_calls_go_on() {
     anna.answered(2);
     phone(&node, "carl").call();
     await_metric(&node, "tandem_sip_messages_total{kind=\"overloaded\"} 20");
+    until("the shed calls are counted", || {
+        (await_reason(&node, "overloaded")["attempts"] == "20").then_some(())
+    });
+}
+
+#[test]
+fn call_that_is_ended_for_room_blames_the_node() {
+    let data = tempfile::tempdir().expect("a folder");
+    reserve_rtp_ports(data.path(), 600);
+    let node = node(data.path(), "");
+    let trunk = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
+    node.sip_api("CreateSIPInboundTrunk", &trunk);
+    // Calls with one Call-ID share a thread, which keeps 256 of them without an ACK.
+    let caller = SipSocket::bind([127, 0, 0, 1].into());
+    let own = caller.address();
+    let offer = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 9 RTP/AVP 0\r\n";
+    for number in 0..257 {
+        let invite = format!(
+            "INVITE sip:100@127.0.0.1 SIP/2.0\r\nVia: SIP/2.0/UDP {own};branch=z9hG4bK{number}\r\n\
+             From: <sip:anna@{own}>;tag={number}\r\nTo: <sip:100@127.0.0.1>\r\nCall-ID: burst\r\nCSeq: 1 INVITE\r\n\
+             Max-Forwards: 70\r\nContact: <sip:anna@{own}>\r\nContent-Type: application/sdp\r\n\
+             Content-Length: {}\r\n\r\n{offer}",
+            offer.len()
+        );
+        caller.send(&invite, node.listener("UDP", true));
+    }
+    let stats = await_reason(&node, "overloaded");
+    assert_eq!(
+        (&stats["answered"], &stats["node_failures"]),
+        (&json!("1"), &json!("1"))
+    );
 }
 
 #[test]
@@ -139,6 +185,7 @@ fn calls_that_wait_for_agents_use_up_the_capacity() {
         .find(|response| response.status() == 503)
         .expect("a refusal");
     assert!(refusal.header_by_text(b"Retry-After").is_some());
+    await_reason(&node, "media-overloaded");
     let reason = refusal.header_by_text(b"Reason").expect("a reason");
     assert!(String::from_utf8_lossy(reason).contains("media-overloaded"));
     callers[0].invite(2, "");

@@ -68,6 +68,14 @@ pub(crate) fn ack_timeout(invite: ServerTx, cx: &mut CallContext<'_>) {
     }
 }
 
+/// Ends a call before its ACK is overdue, to make room for others. Its caller has broken no rule, so the reason is the node's.
+pub(crate) fn end_unconfirmed(invite: ServerTx, cx: &mut CallContext<'_>) {
+    if let Some(slot) = cx.calls.slot_of_invite(invite) {
+        cx.with_call(slot, |call, cx| call.end(ReasonCode::Overloaded, cx));
+    }
+    ack_timeout(invite, cx);
+}
+
 /// Notes that a callee answered after another one, or after the end of the call. The SIP stack has hung it up.
 pub(crate) fn declined_answer(slot: Slot, cx: &CallContext<'_>) {
     if let Some(call) = cx.calls.get(slot) {

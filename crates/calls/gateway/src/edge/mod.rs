@@ -8,6 +8,7 @@
 
 pub(crate) mod call_shares;
 mod rejected_sources;
+mod shed;
 pub(crate) mod unconfirmed;
 
 use std::net::IpAddr;

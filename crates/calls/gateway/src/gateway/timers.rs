@@ -21,12 +21,18 @@ struct Timer {
 const TIMERS: [Timer; 12] = [
     Timer {
         poll: |gateway| gateway.path_probes.poll_timeout(),
-        handle: |gateway, endpoint, now| gateway.path_probes.handle_timeout(endpoint, now),
+        handle: |gateway, endpoint, now| {
+            if has_passed(gateway.path_probes.poll_timeout(), endpoint, now) {
+                gateway.path_probes.handle_timeout(endpoint, now);
+            }
+        },
     },
     Timer {
         poll: |gateway| gateway.own_trunk_monitor()?.poll_timeout(),
         handle: |gateway, endpoint, now| {
-            if let Some(mut monitor) = gateway.own_trunk_monitor() {
+            if let Some(mut monitor) = gateway.own_trunk_monitor()
+                && has_passed(monitor.poll_timeout(), endpoint, now)
+            {
                 monitor.handle_timeout(endpoint, now);
             }
         },
@@ -49,7 +55,11 @@ const TIMERS: [Timer; 12] = [
     },
     Timer {
         poll: |gateway| gateway.byes.poll_timeout(),
-        handle: |gateway, endpoint, now| gateway.byes.handle_timeout(endpoint, now),
+        handle: |gateway, endpoint, now| {
+            if has_passed(gateway.byes.poll_timeout(), endpoint, now) {
+                gateway.byes.handle_timeout(endpoint, now);
+            }
+        },
     },
     Timer {
         // A thread without calls has nothing to revoke, and need not wake up for the check.
@@ -78,7 +88,8 @@ const TIMERS: [Timer; 12] = [
         poll: |gateway| gateway.calls.poll_timeout(),
         handle: |gateway, endpoint, now| {
             let cx = &mut gateway.context(endpoint, now);
-            while let Some(slot) = cx.calls.pop_due(now) {
+            let heard_until = heard_until(cx.endpoint, now);
+            while let Some(slot) = cx.calls.pop_due(heard_until) {
                 cx.with_call(slot, LiveCall::handle_timeout);
             }
         },
@@ -98,11 +109,21 @@ pub(super) fn handle_timeout(gateway: &mut Gateway, endpoint: &mut Endpoint, now
     }
 }
 
+/// The time for deadlines that a peer must meet. Its later messages may still be waiting in this node.
+fn heard_until(endpoint: &Endpoint, now: Instant) -> Instant {
+    now - endpoint.input_lag().of_sockets
+}
+
+fn has_passed(deadline: Option<Instant>, endpoint: &Endpoint, now: Instant) -> bool {
+    deadline.is_some_and(|at| at <= heard_until(endpoint, now))
+}
+
 /// Too many answered calls wait for their ACK, so the oldest give up before the usual 32 s.
 fn give_up_unconfirmed(gateway: &mut Gateway, endpoint: &mut Endpoint, now: Instant) {
-    while let Some(invite) = gateway.calls.unconfirmed().pop_due(now) {
+    let heard_until = now - endpoint.input_lag().of_peers;
+    while let Some(invite) = gateway.calls.unconfirmed().pop_due(heard_until) {
         endpoint.abandon(invite);
-        route::ack_timeout(invite, &mut gateway.context(endpoint, now));
+        route::end_unconfirmed(invite, &mut gateway.context(endpoint, now));
     }
 }
 

@@ -549,6 +549,12 @@ impl Intake<'_> {
         self.spans.ended(status, reason, None);
         instruments::call_refused(reason.code(), status);
         self.judge_refusal(reason, cx.services, cx.edge);
+        // Its record has no trunk, so the statistics take it for that of a scan.
+        if decision.is_none()
+            && matches!(reason, ReasonCode::Overloaded | ReasonCode::MediaOverloaded)
+        {
+            cx.edge.count_shed(self.invite, self.flow, reason);
+        }
         let mut entry = record::record(&self.id, self.invite, &self.info, self.flow, decision);
         cx.services
             .capture

@@ -219,10 +219,14 @@ fn check_share(intake: &Intake<'_>, matched: Matched<'_>, cx: &mut CallContext<'
         of_node: cx.shared.calls(),
         capacity: cx.config.max_calls,
     };
+    // While its ACK may be waiting in this node, an answered call is kept for as long as a ringing one.
+    let has_read_acks = cx.endpoint.input_lag().of_peers.is_zero();
     let is_answered = |slot| {
-        cx.calls
-            .get(slot)
-            .is_some_and(|call| call.final_status == 200)
+        has_read_acks
+            && cx
+                .calls
+                .get(slot)
+                .is_some_and(|call| call.final_status == 200)
     };
     let status = match cx.edge.shares().decide(call, load, is_answered, cx.now) {
         Admission::Admit => return Ok(()),
@@ -241,6 +245,7 @@ fn end_unconfirmed(slot: Slot, cx: &mut CallContext<'_>) {
     cx.edge.shares().end_wait(slot);
     cx.with_call(slot, |call, cx| {
         let invite = call.side.received_invite();
+        call.end(ReasonCode::Overloaded, cx);
         call.feed(Input::AckTimedOut, cx);
         if let Some(invite) = invite {
             // Stops the retransmissions of the response, whose destination may be forged.
