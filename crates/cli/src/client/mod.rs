@@ -203,6 +203,16 @@ impl Client {
         Received::decode(self.call_within(limit, &method.path(), request)?)
     }
 
+    /// Like [`Self::call`], for large responses whose JSON is not printed. Building and dropping that costs more than all
+    /// other work on them.
+    pub(crate) fn call_without_json<Req: Serialize, Res: DeserializeOwned>(
+        &self,
+        method: &Method<Req, Res>,
+        request: &Req,
+    ) -> Result<Res, ClientError> {
+        self.call_within(REQUEST_TIMEOUT, &method.path(), &to_json(request))
+    }
+
     /// Calls a method by a name such as `livekit.SIP/ListSIPInboundTrunk`, for commands that handle objects as documents.
     pub(crate) fn call_untyped(&self, method: &str, request: &Value) -> Result<Value, ClientError> {
         self.call_within(REQUEST_TIMEOUT, method, request)
@@ -214,8 +224,7 @@ impl Client {
         step: &str,
         request: &Value,
     ) -> Result<Res, ClientError> {
-        let answer = self.post(REQUEST_TIMEOUT, &format!("/v1/sign-in/{step}"), request)?;
-        serde_json::from_value(answer).map_err(ClientError::Unreadable)
+        self.post(REQUEST_TIMEOUT, &format!("/v1/sign-in/{step}"), request)
     }
 
     /// The host in the node's URL.
@@ -247,12 +256,12 @@ impl Client {
         let _ = signal(SignalKind::interrupt());
     }
 
-    fn call_within(
+    fn call_within<Res: DeserializeOwned>(
         &self,
         limit: Duration,
         method: &str,
         body: &Value,
-    ) -> Result<Value, ClientError> {
+    ) -> Result<Res, ClientError> {
         self.post(limit, &format!("/twirp/{method}"), body)
     }
 
@@ -264,7 +273,12 @@ impl Client {
         }
     }
 
-    fn post(&self, limit: Duration, path: &str, body: &Value) -> Result<Value, ClientError> {
+    fn post<Res: DeserializeOwned>(
+        &self,
+        limit: Duration,
+        path: &str,
+        body: &Value,
+    ) -> Result<Res, ClientError> {
         let url = format!("{}{path}", self.base);
         let authorization = self.authorization()?;
         let exchange = self.exchange(&url, &authorization, limit, body);
@@ -281,6 +295,7 @@ impl Client {
         };
         match serde_json::from_slice(&answer) {
             Ok(value) if status == 200 => Ok(value),
+            Err(error) if status == 200 && error.is_data() => Err(ClientError::Unreadable(error)),
             Ok(_) | Err(_) => Err(refusal(url, status, &answer)),
         }
     }

@@ -68,6 +68,10 @@ impl<T> Received<T> {
         self.json
     }
 
+    pub(crate) fn into_parts(self) -> (T, Value) {
+        (self.message, self.json)
+    }
+
     pub(crate) fn into_message(self) -> T {
         self.message
     }

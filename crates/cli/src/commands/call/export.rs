@@ -3,12 +3,13 @@
 use std::io::Write;
 use std::num::NonZeroU32;
 
+use serde_json::Value;
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
 use super::csv_columns;
 use crate::CliError;
 use crate::client::renewing::RenewingClient;
-use crate::client::{Connection, Received, field, methods};
+use crate::client::{Connection, methods};
 use crate::gaps::{Completeness, Gaps};
 use crate::output::rows::{RowFormat, RowWriter};
 
@@ -34,19 +35,25 @@ impl<'a> Pages<'a> {
         })
     }
 
-    /// `None` after the last page.
-    fn read(&mut self) -> Result<Option<Received<ListCallsResponse>>, CliError> {
+    /// The next page, with its JSON if the format prints that; `None` after the last page.
+    fn read(&mut self, format: RowFormat) -> Result<Option<(ListCallsResponse, Value)>, CliError> {
         match self.remaining {
             Some(0) => return Ok(None),
             Some(remaining) => self.request.limit = self.request.limit.min(remaining),
             None => {}
         }
-        let page = self
-            .client
-            .current()?
-            .call(&methods::LIST_CALLS, &self.request)?;
+        let client = self.client.current()?;
+        let (page, json) = match format {
+            RowFormat::Csv => (
+                client.call_without_json(&methods::LIST_CALLS, &self.request)?,
+                Value::Null,
+            ),
+            RowFormat::Jsonl => client
+                .call(&methods::LIST_CALLS, &self.request)?
+                .into_parts(),
+        };
         self.advance(&page);
-        Ok(Some(page))
+        Ok(Some((page, json)))
     }
 
     fn advance(&mut self, page: &ListCallsResponse) {
@@ -67,19 +74,21 @@ pub(super) fn write(
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
     // Read before the titles are written, so that a refused search prints nothing.
-    let mut next = pages.read()?;
+    let mut next = pages.read(format)?;
     let columns = csv_columns::columns(pages.request.all_projects);
     let mut writer = RowWriter::begin(format, &columns, out)?;
     let mut gaps = Gaps::default();
     let mut written = 0;
-    while let Some(page) = next {
-        for call in field!(page.calls).into_items() {
-            writer.write(&call, call.json())?;
+    while let Some((page, json)) = next {
+        for (index, call) in page.calls.iter().enumerate() {
+            writer.write(call, &json["calls"][index])?;
         }
         writer.flush()?;
         written += page.calls.len();
         gaps.add(Gaps::new(page.unreachable_nodes, &page.problems));
-        next = pages.read().map_err(|error| broken_off(written, &error))?;
+        next = pages
+            .read(format)
+            .map_err(|error| broken_off(written, &error))?;
     }
     completeness.check(&gaps, "the export")
 }
