@@ -203,8 +203,8 @@ impl Client {
         Received::decode(self.call_within(limit, &method.path(), request)?)
     }
 
-    /// Like [`Self::call`], for large responses whose JSON is not printed. Building and dropping that costs more than all
-    /// other work on them.
+    /// Like [`Self::call`], for large responses whose JSON is not printed. Building and dropping that is a large part of the
+    /// work on them.
     pub(crate) fn call_without_json<Req: Serialize, Res: DeserializeOwned>(
         &self,
         method: &Method<Req, Res>,
