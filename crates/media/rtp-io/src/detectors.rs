@@ -112,10 +112,14 @@ impl Detectors {
         }
     }
 
-    /// Whether a detector counts time in frames, and so needs them even while the peer sends nothing.
+    /// Whether a detector needs frames before the peer's first packet, because it counts time in them. The detector of
+    /// beeps, which every callee has, does not.
     pub(crate) fn needs_frames(&self) -> bool {
         self.0.as_ref().is_some_and(|active| {
-            active.greeting.is_some() || active.listener.is_some() || active.speech.is_followed()
+            let greeting = active.greeting.as_ref();
+            greeting.is_some_and(|greeting| greeting.machine.is_some())
+                || active.listener.is_some()
+                || active.speech.is_followed()
         })
     }
 

@@ -420,6 +420,9 @@ fn frames_of(heard: &[(u32, u32)]) -> Vec<u32> {
 #[test]
 fn pair_without_audio_gets_one_packet_and_silence_after_half_a_second() {
     let mut pair = Pair::new();
+    let callee = Pair::LEGS[1];
+    let await_beep = Command::AwaitBeep(callee, Duration::from_secs(90));
+    pair.world.router.send_to_leg(callee, await_beep);
     let mut heard = pair.run(10);
     assert!(!pair.has_timer());
     heard.extend(pair.run(19));
