@@ -26,10 +26,12 @@ const KEPT_ROOM: usize = 16;
 #[derive(Default)]
 pub(crate) struct CallTrace {
     pub(crate) call_id: Arc<[u8]>,
-    /// Changes when the trace is reused for another `Call-ID`.
+    /// Changes when the call ends, and when the trace is reused for another `Call-ID`.
     pub(crate) generation: u32,
     /// Whether this is a call of the gateway.
     pub(crate) is_call: bool,
+    /// The project for which the call counts.
+    pub(crate) project: ProjectId,
     /// Whether the call has begun and not yet ended.
     pub(crate) is_live: bool,
     /// Whether nothing may be recorded for this `Call-ID`.

@@ -66,7 +66,7 @@ pub(crate) struct Store {
     free: Vec<u32>,
     /// Free traces that have kept their memory.
     spare: Vec<u32>,
-    /// Traces of the gateway's calls, oldest first.
+    /// Traces of the gateway's calls, by the time of their beginning or, if they have ended, of their end.
     calls: VecDeque<TraceRef>,
     calls_by_project: ProjectShares,
     /// Traces of other messages, oldest first.
@@ -77,13 +77,11 @@ pub(crate) struct Store {
     index_octets: usize,
 }
 
-/// Refers to a trace until it is reused for another `Call-ID`.
+/// Refers to a trace until its call ends, or it is reused for another `Call-ID`.
 #[derive(Clone, Copy)]
 struct TraceRef {
     trace: u32,
     generation: u32,
-    /// The project for which a call counts.
-    project: ProjectId,
 }
 
 /// Memory taken by traces.
@@ -247,8 +245,8 @@ impl Store {
             trace.is_call = true;
             self.usage_of_others.subtract(Usage::of(trace));
             self.calls_by_project.add(project);
+            trace.project = project;
             self.calls.push_back(TraceRef {
-                project,
                 trace: *index,
                 generation: trace.generation,
             });
@@ -274,10 +272,25 @@ impl Store {
         self.by_call_id.keys().cloned().collect()
     }
 
-    /// Marks a call as ended, so that its trace may be dropped.
+    /// Marks a call as ended, so that its trace may be dropped. It goes to the back of the queue, because it has yet to be
+    /// read for the call's record, and a long call may be at the front.
     pub(crate) fn end_call(&mut self, call_id: &[u8]) {
-        if let Some(index) = self.by_call_id.get(call_id) {
-            self.traces[*index as usize].is_live = false;
+        let Some(&index) = self.by_call_id.get(call_id) else {
+            return;
+        };
+        let trace = &mut self.traces[index as usize];
+        if !std::mem::take(&mut trace.is_live) {
+            return;
+        }
+        trace.generation = trace.generation.wrapping_add(1);
+        self.calls.push_back(TraceRef {
+            trace: index,
+            generation: trace.generation,
+        });
+        // A peer may begin and end calls with one `Call-ID` again and again.
+        if self.calls.len() > 3 * self.traces.len() {
+            self.calls
+                .retain(|call| self.traces[call.trace as usize].generation == call.generation);
         }
     }
 
@@ -312,7 +325,6 @@ impl Store {
         self.others.push_back(TraceRef {
             trace: index,
             generation,
-            project: ProjectId::DEFAULT,
         });
         index
     }
@@ -326,7 +338,8 @@ impl Store {
                 return;
             };
             let trace = &mut self.traces[trace_ref.trace as usize];
-            let is_small = is_call && self.calls_by_project.is_small(trace_ref.project);
+            let project = trace.project;
+            let is_small = is_call && self.calls_by_project.is_small(project);
             let is_skipped = if is_small {
                 skipped < MAX_SKIPPED_OF_SMALL
             } else {
@@ -352,7 +365,7 @@ impl Store {
             }
             self.index_octets = self.index_octets + trace.size() - before.index;
             if is_call {
-                self.calls_by_project.remove(trace_ref.project);
+                self.calls_by_project.remove(project);
             } else {
                 self.usage_of_others.subtract(before);
             }
@@ -372,8 +385,8 @@ impl Store {
             || index > octets / SHARE_OF_INDEX / SHARE_OF_OTHERS
     }
 
-    /// Takes the oldest valid reference from a queue. Invalid ones refer to traces that were reused, or that have
-    /// become calls.
+    /// Takes the oldest valid reference from a queue. Invalid ones refer to traces that were reused, that have
+    /// become calls, or whose calls have ended.
     fn pop_oldest(&mut self, is_call: bool) -> Option<TraceRef> {
         let queue = if is_call {
             &mut self.calls
@@ -405,6 +418,30 @@ mod tests {
             store.end_call(&call_id);
         }
         assert!(store.others.len() <= 20);
+        for _ in 0..1_000 {
+            store.begin_call(b"again", ProjectId::DEFAULT);
+            store.end_call(b"again");
+        }
+        assert!(store.calls.len() <= 30);
+    }
+
+    #[test]
+    fn long_call_is_kept_for_a_while_after_its_end() {
+        for earlier in 10..30_u32 {
+            let mut store = Store::new(Bounds {
+                calls: 10,
+                ..Bounds::default()
+            });
+            store.begin_call(b"long", ProjectId::DEFAULT);
+            for number in 0..earlier + 9 {
+                if number == earlier {
+                    store.end_call(b"long");
+                }
+                store.begin_call(&number.to_be_bytes(), ProjectId::DEFAULT);
+                store.end_call(&number.to_be_bytes());
+            }
+            assert!(store.get(b"long").is_some(), "{earlier}");
+        }
     }
 
     #[test]
