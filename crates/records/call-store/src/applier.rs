@@ -16,7 +16,7 @@ use tokio::sync::watch;
 
 use crate::database::{self, Sweep, SweepLease};
 use crate::local::LocalFile;
-use crate::outbox::{OutboxFile, Rows, is_for_all_databases};
+use crate::outbox::{OutboxFile, READ_BYTES, Rows, is_for_all_databases};
 use crate::progress::{Progress, Storage};
 use crate::replay::Replayer;
 use crate::sql::{Server, Sql};
@@ -57,6 +57,15 @@ impl Target {
         match self {
             Self::Local { .. } => Storage::Local,
             Self::Postgres { .. } => Storage::Postgres,
+        }
+    }
+
+    /// The bytes of entries after which a transaction ends.
+    fn batch_bytes(&self) -> usize {
+        match self {
+            // Each transaction writes most pages of the last block's indexes again. This is a second of 1,000 forwarded calls.
+            Self::Local { .. } => 4 * READ_BYTES,
+            Self::Postgres { .. } => READ_BYTES,
         }
     }
 
@@ -132,6 +141,14 @@ pub(crate) struct Applier {
     next_sweep: Instant,
     next_disk_check: Instant,
     next_repair: Instant,
+}
+
+impl Drop for Applier {
+    fn drop(&mut self) {
+        if let Target::Local { file, .. } = &self.target {
+            file.close_idle();
+        }
+    }
 }
 
 impl Applier {
@@ -222,7 +239,12 @@ impl Applier {
             return Ok(false);
         }
         // Not passed on as damage, which would make this thread repair the database.
-        let rows = self.outbox.read(state.position(place), head, Rows::All);
+        let rows = self.outbox.read(
+            state.position(place),
+            head,
+            Rows::All,
+            self.target.batch_bytes(),
+        );
         let rows =
             rows.map_err(|error| StoreError::Other(format!("records/outbox.db: {error}")))?;
         let last = rows.last().map_or(head, |row| row.sequence);

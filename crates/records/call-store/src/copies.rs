@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use tandem_wire::internal as wire;
 
-use crate::outbox::{OutboxFile, Pending, Rows, is_for_all_databases};
+use crate::outbox::{OutboxFile, Pending, READ_BYTES, Rows, is_for_all_databases};
 use crate::progress::{State, Storage};
 use crate::{CallStore, StoreError};
 
@@ -40,7 +40,7 @@ impl Copies {
     ///
     /// # Errors
     /// If the outbox cannot be written.
-    pub async fn keep(&self, entries: Vec<wire::RecordEntry>) -> Result<(), StoreError> {
+    pub async fn keep(&self, entries: impl AsRef<[wire::RecordEntry]>) -> Result<(), StoreError> {
         self.store.append(entries, true).await.map(drop)
     }
 
@@ -103,7 +103,9 @@ impl Copies {
         wanted: Rows,
     ) -> Result<Vec<Pending>, StoreError> {
         let outbox = self.outbox.clone();
-        let rows = tokio::task::spawn_blocking(move || outbox.read(position, head, wanted)).await;
+        let rows =
+            tokio::task::spawn_blocking(move || outbox.read(position, head, wanted, READ_BYTES))
+                .await;
         rows.map_err(|error| StoreError::Other(error.to_string()))?
     }
 

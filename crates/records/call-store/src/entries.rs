@@ -9,10 +9,11 @@
 //! `Change::HandedOver` makes a database forget an open call without storing a record. It is used whenever that is
 //! needed, and not only when a call moves to another process.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 use ahash::RandomState;
+use bytes::Bytes;
 use tandem_call_log::{CallRecord, RecordChange};
 use tandem_model::{AnchoredClock, CallId, ProjectId, Region, Residency, SpeechUsage, Timestamp};
 use tandem_sip_trace::Capture;
@@ -20,9 +21,12 @@ use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
+use crate::codec::entries::{EntryEncoder, RecordField};
+use crate::codec::record::SharedRecord;
 use crate::database::duplicates::shows_other_process;
 use crate::gaps::Gap;
 use crate::peaks::Peaks;
+use crate::shed::{ShedCounts, ShedTotals};
 use crate::waiting_traces::WaitingTraces;
 use crate::{Retention, codec, late_speech};
 
@@ -65,6 +69,7 @@ pub(crate) struct Entries {
     author: Author,
     /// Has the record of every open call, and counts the most calls at once.
     peaks: Peaks,
+    shed: ShedTotals,
     /// The open calls that have come from another process.
     resumed: HashSet<CallId, RandomState>,
     traces: WaitingTraces,
@@ -89,6 +94,7 @@ pub(crate) struct Circumstances {
 impl Entries {
     pub(crate) fn new(author: Author, capture: Capture, retention: Retention) -> Self {
         Self {
+            shed: ShedTotals::default(),
             peaks: Peaks::new(author.writer.region.clone()),
             author,
             resumed: HashSet::default(),
@@ -102,51 +108,60 @@ impl Entries {
     /// The entries for these changes, and those that have become due.
     pub(crate) fn make(
         &mut self,
-        changes: Vec<(RecordChange, Box<CallRecord>)>,
+        changes: Vec<(RecordChange, SharedRecord)>,
         circumstances: Circumstances,
-    ) -> Vec<wire::RecordEntry> {
+    ) -> EntryEncoder {
         let now = tandem_telemetry::now();
         let is_clock_set = self.follow_wall_clock(now);
         self.peaks.set_minute(now.unix_nanos / 60_000_000_000);
-        // An entry is large, so growing the list would copy much.
-        let mut entries = Vec::with_capacity(changes.len());
+        let mut entries = EntryEncoder::default();
         let ended = changes
             .iter()
             .filter(|(change, _)| *change == RecordChange::Ended);
         instruments::records("written", ended.count() as u64);
-        let mut opened = HashSet::default();
-        for (change, mut record) in changes {
-            entries.extend(self.withdrawal(&record, now));
+        let mut opened = HashMap::default();
+        for (change, shared) in changes {
+            entries.extend(self.withdrawal(shared.record(), now));
             if change == RecordChange::Resumed {
-                self.resumed.insert(record.id.clone());
+                self.resumed.insert(shared.record().id.clone());
             }
             if matches!(change, RecordChange::Opened | RecordChange::Resumed) {
+                let (mut record, mut encoded) = shared.into_parts();
                 // The gateway's offset is outdated if the wall clock was set since the answer.
-                if let Some(known) = self.peaks.call(&record.id) {
+                if let Some(known) = self.peaks.call(&record.id)
+                    && known.details.clock_offset_ms != record.details.clock_offset_ms
+                {
                     record.details.clock_offset_ms = known.details.clock_offset_ms;
+                    encoded = None;
                 }
-                opened.insert(record.id.clone());
+                opened.insert(record.id.clone(), encoded);
                 self.peaks.open(record);
                 continue;
             }
+            let record = shared.record();
             if self.resumed.remove(&record.id) && change == RecordChange::Ended {
-                entries.extend(self.request_for_check(&record, now));
+                entries.extend(self.request_for_check(record, now));
             }
-            let stored = self.close(change, &record, circumstances);
-            entries.extend(stored.map(|stored| {
-                self.author
-                    .entry(Some(stored), &record.details.residency, now)
-            }));
-            // The traces of a scan would displace those of real calls.
-            let is_known_refusal = change == RecordChange::Refused && !record.is_of_stranger();
-            if change == RecordChange::Ended || is_known_refusal {
+            let was_open = self.peaks.close(&record.id);
+            let entry = |change| self.author.entry(change, &record.details.residency, now);
+            if let Some(field) = final_field(change, circumstances) {
+                entries.push_record(&entry(None), field, shared.encoded());
+            } else if was_open {
+                // No record is stored, but the databases must forget the open call, or it would get an estimated end.
+                entries.push(&entry(Some(Change::HandedOver(codec::record::key(record)))));
+            }
+            if change == RecordChange::Ended {
                 self.traces.add(record, circumstances.is_backlogged);
+            }
+            // The traces of a scan would displace those of real calls.
+            if change == RecordChange::Refused && !record.is_of_stranger() {
+                self.traces.add_refusal(record, circumstances.is_backlogged);
             }
         }
         if circumstances.must_reopen || is_clock_set {
-            opened.extend(self.peaks.calls().map(|record| record.id.clone()));
+            opened.extend(self.peaks.calls().map(|record| (record.id.clone(), None)));
         }
-        entries.extend(self.open_calls(&opened, now));
+        self.push_open_calls(opened, now, &mut entries);
         entries.extend(self.due_traces(circumstances.takes_all_traces, now));
         let peaks = self.peaks.take_risen().into_iter().map(Change::Peak);
         entries.extend(peaks.map(|peak| self.author.entry(Some(peak), &Residency::ANYWHERE, now)));
@@ -181,37 +196,18 @@ impl Entries {
         )
     }
 
+    pub(crate) fn shed(&mut self, counts: ShedCounts) -> Vec<wire::RecordEntry> {
+        let now = tandem_telemetry::now();
+        let totals = self.shed.add(counts, now).into_iter().map(Change::Peak);
+        totals
+            .map(|total| self.author.entry(Some(total), &Residency::ANYWHERE, now))
+            .collect()
+    }
+
     pub(crate) fn late_speech(&self, project: ProjectId, usage: SpeechUsage) -> wire::RecordEntry {
         let change = Change::Peak(late_speech::to_peak(project, usage));
         self.author
             .entry(Some(change), &Residency::ANYWHERE, tandem_telemetry::now())
-    }
-
-    /// Takes a call out of the open ones, and returns the change to store: its record, or `HandedOver` if it was open
-    /// and gets no record here.
-    fn close(
-        &mut self,
-        change: RecordChange,
-        record: &CallRecord,
-        circumstances: Circumstances,
-    ) -> Option<Change> {
-        let was_open = self.peaks.close(&record.id);
-        match change {
-            RecordChange::Ended | RecordChange::Amended => {
-                Some(Change::Ended(codec::record::encode(record)))
-            }
-            RecordChange::Refused | RecordChange::Flooded if !circumstances.is_backlogged => {
-                Some(Change::Refused(codec::record::encode(record)))
-            }
-            RecordChange::Refused
-            | RecordChange::Flooded
-            | RecordChange::HandedOver
-            | RecordChange::Opened
-            | RecordChange::Resumed => {
-                // No record is stored, but the databases must forget the open call, or it would get an estimated end.
-                was_open.then(|| Change::HandedOver(codec::record::key(record)))
-            }
-        }
     }
 
     /// If the regions of an open call have narrowed, the entry that removes it from the databases of its former
@@ -234,28 +230,33 @@ impl Entries {
         })
     }
 
-    /// The `Opened` entries of these calls. A call that has ended meanwhile needs none.
-    fn open_calls(
+    /// Adds the `Opened` entries of these calls, some of whose records are encoded already. A call that has ended
+    /// meanwhile needs none.
+    fn push_open_calls(
         &self,
-        ids: &HashSet<CallId, RandomState>,
+        opened: HashMap<CallId, Option<Bytes>, RandomState>,
         now: Timestamp,
-    ) -> impl Iterator<Item = wire::RecordEntry> {
-        ids.iter()
-            .filter_map(|id| self.peaks.call(id))
-            .map(move |record| {
-                let change = Change::Opened(codec::record::encode(record));
-                self.author
-                    .entry(Some(change), &record.details.residency, now)
-            })
+        entries: &mut EntryEncoder,
+    ) {
+        for (id, encoded) in opened {
+            if let Some(record) = self.peaks.call(&id) {
+                let head = self.author.entry(None, &record.details.residency, now);
+                let encoded = encoded.unwrap_or_else(|| codec::record::to_bytes(record));
+                entries.push_record(&head, RecordField::Opened, &encoded);
+            }
+        }
     }
 
-    fn due_traces(&mut self, takes_all_traces: bool, now: Timestamp) -> Vec<wire::RecordEntry> {
+    fn due_traces(
+        &mut self,
+        takes_all_traces: bool,
+        now: Timestamp,
+    ) -> impl Iterator<Item = wire::RecordEntry> {
         let due = self.traces.take_due(takes_all_traces).into_iter();
-        due.map(|due| {
+        due.map(move |due| {
             let change = Change::Trace(due.trace);
             self.author.entry(Some(change), &due.residency, now)
         })
-        .collect()
     }
 
     /// The heartbeat, if one is due. Returning it starts the interval again.
@@ -272,8 +273,19 @@ impl Entries {
     }
 }
 
+/// The field for the final record of a call; `None` if the call gets no record here.
+fn final_field(change: RecordChange, circumstances: Circumstances) -> Option<RecordField> {
+    match change {
+        RecordChange::Ended | RecordChange::Amended => Some(RecordField::Ended),
+        RecordChange::Refused | RecordChange::Flooded => {
+            (!circumstances.is_backlogged).then_some(RecordField::Refused)
+        }
+        RecordChange::HandedOver | RecordChange::Opened | RecordChange::Resumed => None,
+    }
+}
+
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use std::net::Ipv4Addr;
 
     use tandem_call_log::{CallDetails, CallState, Direction, Parties, Times};
@@ -293,7 +305,7 @@ mod tests {
         takes_all_traces: false,
     };
 
-    fn answered_at(time: Timestamp) -> Box<CallRecord> {
+    pub(crate) fn answered_at(time: Timestamp) -> Box<CallRecord> {
         Box::new(CallRecord {
             id: CallId::from_random(1),
             sip_call_id: "1@carrier.test".into(),
@@ -350,8 +362,12 @@ mod tests {
                 origin: 0,
                 before: Timestamp::default(),
             };
+            let record = SharedRecord::new(record);
+            // The spool has encoded it with the outdated offset.
+            record.encoded();
             for changes in [Vec::new(), vec![(RecordChange::Opened, record)]] {
-                database::apply(&mut sqlite, &entries.make(changes, USUAL)).unwrap();
+                let made = entries.make(changes, USUAL).finish().decode();
+                database::apply(&mut sqlite, &made).unwrap();
                 let abandoned = database::abandoned(&mut sqlite, next_process).unwrap();
                 let ended = abandoned[0].record.times.ended.unwrap();
                 assert!(ended.abs_diff(former) < MARGIN);

@@ -5,14 +5,16 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use crossbeam_channel::Sender;
-use tandem_call_log::{CallRecord, RecordChange, RecordSink};
+use tandem_call_log::{CallRecord, Direction, RecordChange, RecordSink, ShedCall};
 use tandem_limits::ProjectShares;
 use tandem_membership::nodes::{Backlog, BacklogLimit};
-use tandem_model::{ProjectId, SpeechUsage, Timestamp};
+use tandem_model::{Blame, ProjectId, SpeechUsage, Timestamp};
 use tandem_tasks::lock;
 
+use crate::codec::record::SharedRecord;
 use crate::gaps::{GapCause, GapFiles};
 use crate::progress::report_dropped;
+use crate::shed::ShedCounts;
 use crate::spool::Spool;
 
 /// The most changes that wait. The writer takes them five times a second, so only a stalled disk fills the queue.
@@ -32,6 +34,7 @@ pub(crate) struct Intake {
     queue: Arc<Mutex<Queue>>,
     /// Summed for each project, which bounds its size.
     late_speech: Arc<Mutex<BTreeMap<ProjectId, SpeechUsage>>>,
+    shed: Arc<Mutex<ShedCounts>>,
     wake_writer: Arc<dyn Fn() + Send + Sync>,
     spool: Arc<Spool>,
     wake_spool: Sender<()>,
@@ -41,7 +44,7 @@ pub(crate) struct Intake {
 
 #[derive(Default)]
 struct Queue {
-    changes: Vec<(RecordChange, Arc<CallRecord>)>,
+    changes: Vec<(RecordChange, Arc<SharedRecord>)>,
     /// The half of the spool that shares the changes of answered calls.
     half: usize,
     refused: ProjectShares,
@@ -62,6 +65,7 @@ impl Intake {
         Self {
             queue: Arc::default(),
             late_speech: Arc::default(),
+            shed: Arc::default(),
             wake_writer: Arc::new(wake_writer),
             spool,
             wake_spool,
@@ -79,7 +83,7 @@ impl Intake {
 
     /// Empties the queue, and notes a gap if it has overflowed. The SIP threads cannot wait for the disk to do that.
     /// [`Self::finish`] must follow.
-    pub(crate) fn take(&self, gaps: &GapFiles) -> Vec<(RecordChange, Box<CallRecord>)> {
+    pub(crate) fn take(&self, gaps: &GapFiles) -> Vec<(RecordChange, SharedRecord)> {
         self.backlog.begin_batch();
         let mut current = self.queue();
         let queue = std::mem::take(&mut *current);
@@ -91,7 +95,7 @@ impl Intake {
         queue
             .changes
             .into_iter()
-            .map(|(change, record)| (change, Box::new(Arc::unwrap_or_clone(record))))
+            .map(|(change, record)| (change, Arc::unwrap_or_clone(record)))
             .collect()
     }
 
@@ -106,6 +110,10 @@ impl Intake {
         std::mem::take(&mut *lock(&self.late_speech))
     }
 
+    pub(crate) fn take_shed(&self) -> ShedCounts {
+        std::mem::take(&mut *lock(&self.shed))
+    }
+
     fn queue(&self) -> MutexGuard<'_, Queue> {
         lock(&self.queue)
     }
@@ -113,7 +121,8 @@ impl Intake {
 
 impl RecordSink for Intake {
     fn record_changed(&self, change: RecordChange, record: Box<CallRecord>) {
-        let record = Arc::<CallRecord>::from(record);
+        let shared = Arc::new(SharedRecord::new(record));
+        let record = shared.record();
         let is_answered = record.times.answered.is_some();
         let mut queue = self.queue();
         if queue.changes.len() >= MAX_QUEUED {
@@ -123,12 +132,14 @@ impl RecordSink for Intake {
         }
         let is_end = change == RecordChange::Ended && is_answered;
         let is_first_end = is_end && !std::mem::replace(&mut queue.has_end, true);
-        if let Some(change) = queue.admit(change, &record) {
+        if let Some(change) = queue.admit(change, record) {
             if is_answered {
-                self.spool.add(queue.half, change, Arc::clone(&record));
+                self.spool.add(queue.half, change, Arc::clone(&shared));
                 self.backlog.add(Instant::now());
             }
-            queue.changes.push((change, record));
+            queue.changes.push((change, shared));
+        } else if let Some(call) = as_shed(record) {
+            self.count_shed(call);
         }
         drop(queue);
         if is_answered {
@@ -140,12 +151,28 @@ impl RecordSink for Intake {
         }
     }
 
+    fn count_shed(&self, call: ShedCall) {
+        *lock(&self.shed).entry(call).or_default() += 1;
+    }
+
     fn add_late_speech(&self, project: ProjectId, usage: SpeechUsage) {
         lock(&self.late_speech)
             .entry(project)
             .or_default()
             .add(usage);
     }
+}
+
+/// A refusal that is the node's fault stays in the statistics, even if there are too many to keep their records.
+fn as_shed(record: &CallRecord) -> Option<ShedCall> {
+    let reason = record
+        .reason
+        .filter(|reason| reason.blame() == Blame::Node)?;
+    (record.direction == Direction::Inbound && !record.is_of_stranger()).then(|| ShedCall {
+        project: record.id.project(),
+        trunk: record.trunk().cloned(),
+        reason,
+    })
 }
 
 impl Queue {

@@ -7,18 +7,16 @@
 
 use std::path::{Path, PathBuf};
 
-use prost::Message as _;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use crate::StoreError;
+use crate::codec::entries::{EncodedEntries, decode_row};
 use crate::gaps::{EPOCH, GapCause, GapFiles};
 use crate::sql::{DamagedFile, Sql as _, Sqlite, Value, check_space, copy_table};
 
-/// The bytes after which a read ends. It bounds the memory, and a request to the second node.
-const READ_BYTES: usize = 1 << 20;
-/// The bytes after which a row ends.
-const ROW_BYTES: usize = 1 << 20;
+/// The usual bytes after which a read ends. It bounds the memory, and a request to the second node.
+pub(crate) const READ_BYTES: usize = 1 << 20;
 /// The number of free pages above which an empty file is shrunk. That is 64 MiB.
 const MAX_FREE_PAGES: u64 = 16_384;
 
@@ -113,7 +111,7 @@ impl OutboxFile {
         DamagedFile::set_aside(&self.path)
     }
 
-    /// The next rows after `position`, up to `head`. The last one tells the new position.
+    /// The next rows after `position`, up to `head` or until they have `max_bytes`. The last one tells the new position.
     ///
     /// A row that is missing or damaged reads as empty, because it must not stop the later ones.
     pub(crate) fn read(
@@ -121,8 +119,9 @@ impl OutboxFile {
         position: u64,
         head: u64,
         wanted: Rows,
+        max_bytes: usize,
     ) -> Result<Vec<Pending>, StoreError> {
-        let mut sqlite = Sqlite::for_reading(&self.path, None)?;
+        let mut sqlite = Sqlite::for_reading(&self.path)?;
         let mut rows = Vec::new();
         let mut bytes = 0;
         for sequence in position + 1..=head {
@@ -134,8 +133,8 @@ impl OutboxFile {
             };
             let octets = found.first().map(|row| row.blob("entries"));
             bytes += octets.as_ref().map_or(0, bytes::Bytes::len);
-            let message = octets.and_then(|octets| wire::CopyRecordsRequest::decode(octets).ok());
-            if message.is_none() {
+            let entries = octets.and_then(decode_row);
+            if entries.is_none() {
                 self.gaps().note(GapCause::Damaged, EPOCH);
                 tracing::error!(
                     sequence,
@@ -144,9 +143,9 @@ impl OutboxFile {
             }
             rows.push(Pending {
                 sequence,
-                entries: message.unwrap_or_default().entries,
+                entries: entries.unwrap_or_default(),
             });
-            if bytes >= READ_BYTES {
+            if bytes >= max_bytes {
                 break;
             }
         }
@@ -185,7 +184,7 @@ impl Outbox {
     /// Appends entries after the head, saves the positions, and deletes the rows that nobody needs. Returns the new head.
     pub(crate) fn write(
         &mut self,
-        entries: &[wire::RecordEntry],
+        entries: &EncodedEntries,
         is_copy: bool,
         positions: Positions,
     ) -> Result<u64, StoreError> {
@@ -193,9 +192,9 @@ impl Outbox {
             self.check_space()?;
         }
         let rows: Vec<_> = (positions.head + 1..)
-            .zip(encode_rows(entries))
+            .zip(&entries.rows)
             .map(|(sequence, octets)| {
-                vec![sequence.into(), is_copy.into(), Value::Blob(octets.into())]
+                vec![sequence.into(), is_copy.into(), Value::Blob(octets.clone())]
             })
             .collect();
         let saved = [positions.local, positions.postgres, positions.copied];
@@ -234,20 +233,4 @@ impl Outbox {
         self.sqlite
             .script("VACUUM; PRAGMA wal_checkpoint(TRUNCATE);")
     }
-}
-
-/// Each row is a `CopyRecordsRequest`, whose only field has the number 1.
-fn encode_rows(entries: &[wire::RecordEntry]) -> Vec<Vec<u8>> {
-    let mut rows: Vec<Vec<u8>> = Vec::new();
-    for entry in entries {
-        match rows.last_mut() {
-            Some(row) if row.len() < ROW_BYTES => prost::encoding::message::encode(1, entry, row),
-            Some(_) | None => {
-                let mut row = Vec::new();
-                prost::encoding::message::encode(1, entry, &mut row);
-                rows.push(row);
-            }
-        }
-    }
-    rows
 }

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use crossbeam_channel::Receiver;
 use prost::Message as _;
-use tandem_call_log::{CallRecord, RecordChange};
+use tandem_call_log::RecordChange;
 use tandem_disk::{Durability, Journal, OnDamage};
 use tandem_membership::nodes::{Backlog, BacklogLimit};
 use tandem_model::Timestamp;
@@ -24,6 +24,8 @@ use tandem_wire::internal::record_entry::Change;
 use tokio::sync::watch;
 
 use crate::codec;
+use crate::codec::entries::{EntryEncoder, RecordField};
+use crate::codec::record::SharedRecord;
 use crate::config::SPOOL_FILES;
 use crate::entries::Author;
 
@@ -48,7 +50,7 @@ struct Half {
 
 struct Spooled {
     change: RecordChange,
-    record: Arc<CallRecord>,
+    record: Arc<SharedRecord>,
     at: Timestamp,
 }
 
@@ -70,7 +72,7 @@ impl Spool {
     }
 
     /// Queues a change, without I/O. The thread must then be woken.
-    pub(crate) fn add(&self, half: usize, change: RecordChange, record: Arc<CallRecord>) {
+    pub(crate) fn add(&self, half: usize, change: RecordChange, record: Arc<SharedRecord>) {
         let at = tandem_telemetry::now();
         lock(&self.halves[half].unwritten).push(Spooled { change, record, at });
         self.backlog.add(Instant::now());
@@ -139,32 +141,37 @@ impl Spool {
         }
         let mut file = lock(&half.file);
         let changes = std::mem::take(&mut *lock(&half.unwritten));
-        let entries = changes.iter().map(|spooled| self.entry(spooled)).collect();
-        let frame = wire::CopyRecordsRequest {
-            entries,
-            database: 0,
+        let mut encoder = EntryEncoder::default();
+        for spooled in &changes {
+            self.encode(spooled, &mut encoder);
         }
-        .encode_to_vec();
-        match &mut *file {
-            Some(journal) => journal.append(&frame),
+        let journal = match &mut *file {
+            Some(journal) => journal,
             None => {
                 let path = half.path.clone();
                 let opened = Journal::open(path, Durability::Unsynced, OnDamage::Skip, |_| Ok(()));
-                file.insert(opened?).append(&frame)
+                file.insert(opened?)
             }
-        }
+        };
+        let rows = encoder.finish().rows;
+        rows.iter().try_for_each(|row| journal.append(row))
     }
 
-    fn entry(&self, Spooled { change, record, at }: &Spooled) -> wire::RecordEntry {
-        let encoded = || codec::record::encode(record);
-        let change = match change {
-            RecordChange::Opened | RecordChange::Resumed => Change::Opened(encoded()),
-            RecordChange::Ended | RecordChange::Amended => Change::Ended(encoded()),
-            RecordChange::Refused | RecordChange::Flooded => Change::Refused(encoded()),
-            RecordChange::HandedOver => Change::HandedOver(codec::record::key(record)),
+    fn encode(&self, spooled: &Spooled, encoder: &mut EntryEncoder) {
+        let record = spooled.record.record();
+        let entry = |change| {
+            self.author
+                .entry(change, &record.details.residency, spooled.at)
         };
-        self.author
-            .entry(Some(change), &record.details.residency, *at)
+        let field = match spooled.change {
+            RecordChange::Opened | RecordChange::Resumed => RecordField::Opened,
+            RecordChange::Ended | RecordChange::Amended => RecordField::Ended,
+            RecordChange::Refused | RecordChange::Flooded => RecordField::Refused,
+            RecordChange::HandedOver => {
+                return encoder.push(&entry(Some(Change::HandedOver(codec::record::key(record)))));
+            }
+        };
+        encoder.push_record(&entry(None), field, spooled.record.encoded());
     }
 }
 

@@ -13,6 +13,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 use tokio::sync::oneshot;
 
+use crate::codec::entries::EncodedEntries;
 use crate::database::{self, Silence};
 use crate::entries::Author;
 use crate::progress::{Progress, State, Storage};
@@ -219,14 +220,14 @@ impl CallStore {
     /// from another node. This node's own entries are written after the queued changes of its calls.
     pub(crate) async fn append(
         &self,
-        entries: Vec<wire::RecordEntry>,
+        entries: impl AsRef<[wire::RecordEntry]>,
         is_copy: bool,
     ) -> Result<u64, StoreError> {
         let unavailable =
             || StoreError::Other("the writer of records is overloaded or has stopped".to_owned());
         let (done, written) = oneshot::channel();
         let append = Append {
-            entries,
+            entries: EncodedEntries::new(entries.as_ref()),
             is_copy,
             done,
         };

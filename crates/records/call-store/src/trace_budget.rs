@@ -5,7 +5,7 @@ use std::time::Instant;
 use tandem_limits::{Rate, RecentMap, TokenBucket};
 use tandem_model::ProjectId;
 
-/// With the delay of two seconds, this leaves a fifth of the waiting traces to other projects.
+/// Limits the work of reading and compressing traces, which comes before their size is known.
 const TRACES: Rate = Rate::per_second(150, 500);
 /// KiB of compressed traces. That of an ordinary call has one or two.
 const KIB: Rate = Rate::per_second(200, 4_096);

@@ -6,7 +6,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use tandem_call_log::CallRecord;
-use tandem_model::Residency;
+use tandem_limits::{Rate, TokenBucket};
+use tandem_model::{ProjectId, Residency};
 use tandem_sip_trace::{Capture, Captured};
 use tandem_telemetry::instruments;
 use tandem_wire::internal as wire;
@@ -16,18 +17,25 @@ use crate::{Retention, codec};
 
 /// How long after the end of a call its trace is stored. The answer to its BYE and late packets come in between.
 const TRACE_DELAY: Duration = Duration::from_secs(2);
-/// The most traces that wait, for failed calls and for the others. With the delay, that allows 500 a second of each.
-const MAX_WAITING_TRACES: usize = 1_000;
+/// The memory of the waiting traces, above which the oldest are stored early. That is about 6,000 traces, and the default
+/// capture has forgotten a call after half as many, so a longer wait would add nothing to them.
+const MAX_WAITING_BYTES: usize = 8 << 20;
+/// The most stored traces whose callbacks are waited for.
+const MAX_UNFINISHED: usize = 10_000;
+/// A node can refuse many more calls than it accepts, and their traces must not make an overload worse.
+const REFUSAL_RATE: Rate = Rate::per_second(500, 1_000);
 
 /// Reads a trace when its call ends, and again after the delay, because a busy capture drops it in between.
 pub(crate) struct WaitingTraces {
     capture: Capture,
     retention: Retention,
-    /// Those of normal calls and those of failed ones, oldest first.
-    queues: [VecDeque<Waiting>; 2],
+    /// Oldest first.
+    queue: VecDeque<Waiting>,
+    queued_bytes: usize,
     /// Stored traces whose timelines may still grow. The retries of a callback end within minutes.
     unfinished: VecDeque<Waiting>,
     budget: TraceBudget,
+    refusals: TokenBucket,
     /// Traces that could not be stored, and are not yet in the metrics.
     missed: u64,
 }
@@ -40,7 +48,11 @@ pub(crate) struct DueTrace {
 
 struct Waiting {
     due: Instant,
-    record: Box<CallRecord>,
+    key: wire::RecordKey,
+    project: ProjectId,
+    sip_call_ids: Vec<Box<str>>,
+    residency: Residency,
+    has_failed: bool,
     /// The longest trace that was read; `None` once it is stored.
     compressed: Option<Bytes>,
     /// The number of its entries.
@@ -49,55 +61,68 @@ struct Waiting {
 
 impl WaitingTraces {
     pub(crate) fn new(capture: Capture, retention: Retention) -> Self {
+        // An alert on an increase needs the series before its first count.
+        instruments::records("without-trace", 0);
         Self {
             capture,
             retention,
-            queues: Default::default(),
+            queue: VecDeque::new(),
+            queued_bytes: 0,
             unfinished: VecDeque::new(),
             budget: TraceBudget::new(),
+            refusals: TokenBucket::default(),
             missed: 0,
         }
     }
 
-    /// Takes the trace of an ended call. One that should be stored and cannot be is counted as `without-trace`.
-    pub(crate) fn add(&mut self, record: Box<CallRecord>, is_backlogged: bool) {
-        let has_failed = has_failed(&record);
+    /// Like [`Self::add`], within the rate for refused calls.
+    pub(crate) fn add_refusal(&mut self, record: &CallRecord, is_backlogged: bool) {
+        let is_left_out = is_backlogged || !self.refusals.take(REFUSAL_RATE, Instant::now());
+        self.add(record, is_left_out);
+    }
+
+    /// Takes the trace of an ended call. One that should be stored and is not is counted as `without-trace`.
+    pub(crate) fn add(&mut self, record: &CallRecord, is_left_out: bool) {
+        let has_failed = has_failed(record);
         if self.retention.of_trace(has_failed).is_zero() {
             return;
         }
-        let queue = &mut self.queues[usize::from(has_failed)];
-        let has_room = !is_backlogged
-            && queue.len() < MAX_WAITING_TRACES
-            && self.budget.take_place(record.id.project(), Instant::now());
-        let read = || {
-            self.capture
-                .read_call(record.id.project(), record.sip_call_ids())
-        };
+        let now = Instant::now();
+        let project = record.id.project();
+        let has_room = !is_left_out && self.budget.take_place(project, now);
+        let read = || self.capture.read_call(project, record.sip_call_ids());
         let Some(trace) = has_room.then(read).flatten() else {
             self.missed += 1;
             return;
         };
-        queue.push_back(Waiting {
-            due: Instant::now() + TRACE_DELAY,
-            record,
+        let waiting = Waiting {
+            due: now + TRACE_DELAY,
+            key: codec::record::key(record),
+            project,
+            sip_call_ids: record.sip_call_ids().map(Box::from).collect(),
+            residency: record.details.residency.clone(),
+            has_failed,
             entries: count_entries(&trace),
             compressed: Some(codec::trace::compress(trace)),
-        });
+        };
+        self.queued_bytes += waiting.size();
+        self.queue.push_back(waiting);
     }
 
-    /// The traces whose delay is over, or all of them.
+    /// The traces whose delay is over or whose memory is needed, or all of them.
     pub(crate) fn take_due(&mut self, takes_all: bool) -> Vec<DueTrace> {
-        if self.missed > 0 {
-            instruments::records("without-trace", std::mem::take(&mut self.missed));
-        }
         let now = Instant::now();
+        let is_due = |one: &mut Waiting| takes_all || one.due <= now;
         let mut due = Vec::new();
-        for queue in self.queues.iter_mut().chain([&mut self.unfinished]) {
-            while let Some(waiting) = queue.pop_front_if(|one| takes_all || one.due <= now) {
-                due.push(waiting);
-            }
+        while let Some(waiting) = self
+            .queue
+            .pop_front_if(|one| is_due(one) || self.queued_bytes > MAX_WAITING_BYTES)
+        {
+            self.queued_bytes -= waiting.size();
+            due.push(waiting);
         }
-        let mut traces = Vec::new();
+        due.extend(std::iter::from_fn(|| self.unfinished.pop_front_if(is_due)));
+        let mut traces = Vec::with_capacity(due.len());
         for mut waiting in due {
             // Asked before the trace is read, or a step in between would be lost.
             let may_grow = !takes_all && waiting.may_grow(&self.capture);
@@ -105,10 +130,13 @@ impl WaitingTraces {
             if !(is_stored && may_grow) {
                 traces.extend(self.take_within_budget(&mut waiting, now));
             }
-            if may_grow && self.unfinished.len() < MAX_WAITING_TRACES {
+            if may_grow && self.unfinished.len() < MAX_UNFINISHED {
                 waiting.due = now + TRACE_DELAY;
                 self.unfinished.push_back(waiting);
             }
+        }
+        if self.missed > 0 {
+            instruments::records("without-trace", std::mem::take(&mut self.missed));
         }
         traces
     }
@@ -117,7 +145,7 @@ impl WaitingTraces {
         let due = waiting.take(&self.capture)?;
         if !self
             .budget
-            .take_bytes(waiting.record.id.project(), due.trace.compressed.len(), now)
+            .take_bytes(waiting.project, due.trace.compressed.len(), now)
         {
             self.missed += 1;
             return None;
@@ -127,19 +155,28 @@ impl WaitingTraces {
 }
 
 impl Waiting {
+    /// Its memory in bytes.
+    fn size(&self) -> usize {
+        let ids: usize = self.sip_call_ids().map(str::len).sum();
+        size_of::<Self>() + ids + self.compressed.as_ref().map_or(0, Bytes::len)
+    }
+
+    fn sip_call_ids(&self) -> impl Iterator<Item = &str> {
+        self.sip_call_ids.iter().map(|id| &**id)
+    }
+
     fn may_grow(&self, capture: &Capture) -> bool {
-        self.record
-            .sip_call_ids()
+        self.sip_call_ids()
             .any(|id| capture.awaits_steps(id.as_bytes()))
     }
 
     /// `None` if the trace has not grown since it was last taken.
     fn take(&mut self, capture: &Capture) -> Option<DueTrace> {
         // A late message of a dropped trace begins a new one, which has only that message.
-        let ids = || self.record.sip_call_ids();
+        let ids = || self.sip_call_ids();
         let entries: usize = ids().map(|id| capture.count_entries(id.as_bytes())).sum();
         let longer = (entries > self.entries)
-            .then(|| capture.read_call(self.record.id.project(), ids()))
+            .then(|| capture.read_call(self.project, ids()))
             .flatten()
             .filter(|trace| count_entries(trace) > self.entries);
         if let Some(trace) = longer {
@@ -149,10 +186,10 @@ impl Waiting {
         Some(DueTrace {
             trace: wire::StoredTrace {
                 compressed: self.compressed.take()?,
-                call: Some(codec::record::key(&self.record)),
-                has_failed: has_failed(&self.record),
+                call: Some(self.key.clone()),
+                has_failed: self.has_failed,
             },
-            residency: self.record.details.residency.clone(),
+            residency: self.residency.clone(),
         })
     }
 }
@@ -165,4 +202,38 @@ fn count_entries(trace: &Captured) -> usize {
 /// A failed request counts even if the call has gone on, as after a missing audio file: somebody will look for its cause.
 fn has_failed(record: &CallRecord) -> bool {
     record.failure().is_some() || !record.details.application.failures().is_empty()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+
+    use tandem_model::{CallId, Timestamp};
+    use tandem_sip_proto::{Flow, Transport};
+    use tandem_sip_trace::Bounds;
+
+    use super::*;
+    use crate::entries::tests::answered_at;
+
+    #[test]
+    fn full_queue_stores_early_and_drops_nothing() {
+        let capture = Capture::new(Bounds::default());
+        let mut traces = WaitingTraces::new(capture.clone(), Retention::default());
+        let mut record = answered_at(Timestamp::default());
+        let address = (Ipv4Addr::LOCALHOST, 5060).into();
+        let flow = Flow::new(Transport::Udp, address, address);
+        let head = format!("BYE sip:a SIP/2.0\r\ni: {}\r\n\r\n", record.sip_call_id);
+        // Random octets cannot be compressed.
+        let body = std::iter::repeat_with(rand::random::<u8>).take(8_000);
+        capture.sent(&head.bytes().chain(body).collect(), flow, Instant::now());
+
+        for number in 0..1_200 {
+            record.id = CallId::from_random(number);
+            traces.add(&record, false);
+        }
+        let early = traces.take_due(false).len();
+        assert!(early > 0 && traces.queued_bytes <= MAX_WAITING_BYTES);
+        assert_eq!(early + traces.take_due(true).len(), 1_200);
+        assert_eq!(traces.queued_bytes, 0);
+    }
 }

@@ -14,7 +14,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 use tokio::sync::oneshot;
 
-use crate::database::is_erasure;
+use crate::codec::entries::EncodedEntries;
 use crate::entries::{Circumstances, Entries};
 use crate::flush_schedule::FlushSchedule;
 use crate::gaps::{GapCause, GapFiles};
@@ -43,7 +43,7 @@ pub(crate) enum Command {
 }
 
 pub(crate) struct Append {
-    pub(crate) entries: Vec<wire::RecordEntry>,
+    pub(crate) entries: EncodedEntries,
     /// Whether the entries have come from another node, and so need no further copy.
     pub(crate) is_copy: bool,
     /// Gets the last row when all is on disk. After an error, the entries were not taken.
@@ -55,11 +55,41 @@ pub(crate) struct Writer {
     entries: Entries,
     file: OpenFile,
     gaps: GapFiles,
-    /// The entries whose write has failed. The next flush tries them again.
-    unsaved: Vec<wire::RecordEntry>,
+    unsaved: Unsaved,
     progress: Arc<Progress>,
     /// Wakes the applier of PostgreSQL, if there is one.
     postgres: Sender<()>,
+}
+
+/// The entries whose write has failed. The next flush tries them again.
+#[derive(Default)]
+struct Unsaved {
+    entries: EncodedEntries,
+    count: usize,
+    /// The ended calls among them.
+    records: u64,
+    /// Their earliest work to bill, in nanoseconds since the Unix epoch.
+    billed_since: Option<u64>,
+}
+
+impl Unsaved {
+    fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+
+    /// Returns the entries for which there is no room.
+    fn add(&mut self, mut entries: Vec<wire::RecordEntry>) -> Vec<wire::RecordEntry> {
+        let dropped = entries.split_off((MAX_UNSAVED - self.count).min(entries.len()));
+        self.entries.append(&EncodedEntries::new(&entries));
+        self.count += entries.len();
+        self.records += count_records(&entries);
+        self.billed_since = entries
+            .iter()
+            .filter_map(billed_since)
+            .chain(self.billed_since)
+            .min();
+        dropped
+    }
 }
 
 impl Writer {
@@ -75,7 +105,10 @@ impl Writer {
         gaps.give_up_unsaved();
         let mut file = OpenFile::new(file, Arc::clone(&progress));
         // The second attempt opens the replacement of a damaged file.
-        let opened = file.write(&[], false).or_else(|_| file.write(&[], false));
+        let none = EncodedEntries::default();
+        let opened = file
+            .write(&none, false)
+            .or_else(|_| file.write(&none, false));
         progress.report(Storage::Outbox, opened);
         let spool = Arc::clone(intake.spool());
         let mut writer = Self {
@@ -83,13 +116,13 @@ impl Writer {
             entries,
             file,
             gaps,
-            unsaved: Vec::new(),
+            unsaved: Unsaved::default(),
             progress,
             postgres,
         };
         spool.recover(|entries| {
             if !entries.is_empty() {
-                writer.store(entries);
+                writer.store(&EncodedEntries::new(&entries));
             }
         });
         writer
@@ -123,7 +156,7 @@ impl Writer {
 
     fn stop(mut self) {
         self.flush(true);
-        let lost = count_records(&self.unsaved);
+        let lost = self.unsaved.records;
         if lost > 0 {
             tracing::error!(
                 lost,
@@ -141,7 +174,7 @@ impl Writer {
         // regular flush tries again, because each attempt may wait for a lock.
         if !append.is_copy && self.failure().is_none() {
             // An erasure cleans the files only of what has come before it.
-            self.flush(append.entries.iter().any(is_erasure));
+            self.flush(append.entries.has_erasure);
             // Every read begins with an append, and so sees all gaps.
             self.store_gaps();
         }
@@ -164,34 +197,36 @@ impl Writer {
         let mut entries = self
             .entries
             .make(self.intake.take(&self.gaps), circumstances);
+        entries.extend(self.entries.shed(self.intake.take_shed()));
         for (project, usage) in self.intake.take_late_speech() {
-            entries.push(self.entries.late_speech(project, usage));
+            entries.push(&self.entries.late_speech(project, usage));
         }
-        self.store(entries);
+        self.store(&entries.finish());
         self.intake.finish();
     }
 
     /// Writes these entries after the unsaved ones. If that fails, they are unsaved too.
-    fn store(&mut self, mut entries: Vec<wire::RecordEntry>) {
-        let had_unsaved = !self.unsaved.is_empty();
-        entries.splice(..0, std::mem::take(&mut self.unsaved));
-        if self.write(&entries, false).is_ok() {
-            if had_unsaved {
+    fn store(&mut self, entries: &EncodedEntries) {
+        let mut all = self.unsaved.entries.clone();
+        all.append(entries);
+        if self.write(&all, false).is_ok() {
+            if !std::mem::take(&mut self.unsaved).is_empty() {
                 self.gaps.forget_unsaved();
             }
-
             return;
         }
-        let dropped = entries.split_off(MAX_UNSAVED.min(entries.len()));
+        let dropped = self.unsaved.add(entries.decode());
         report_dropped(count_records(&dropped));
-        self.note_gap(GapCause::Dropped, &dropped);
-        self.note_gap(GapCause::Unsaved, &entries);
-        self.unsaved = entries;
+        self.note_gap(
+            GapCause::Dropped,
+            dropped.iter().filter_map(billed_since).min(),
+        );
+        self.note_gap(GapCause::Unsaved, self.unsaved.billed_since);
     }
 
-    /// Notes a gap from the earliest work to bill among these entries, if there is any.
-    fn note_gap(&self, cause: GapCause, entries: &[wire::RecordEntry]) {
-        if let Some(unix_nanos) = entries.iter().filter_map(billed_since).min() {
+    /// Notes a gap from the earliest work to bill, if there is any.
+    fn note_gap(&self, cause: GapCause, billed_since: Option<u64>) {
+        if let Some(unix_nanos) = billed_since {
             self.gaps.note(cause, Timestamp { unix_nanos });
         }
     }
@@ -203,7 +238,7 @@ impl Writer {
         }
         for gap in self.gaps.list() {
             let entry = self.entries.gap(gap);
-            if self.write(&[entry], false).is_err() {
+            if self.write(&EncodedEntries::new(&[entry]), false).is_err() {
                 return;
             }
             tracing::debug!(?gap, "a gap in the call records is stored");
@@ -211,7 +246,7 @@ impl Writer {
         }
     }
 
-    fn write(&mut self, entries: &[wire::RecordEntry], is_copy: bool) -> Result<(), StoreError> {
+    fn write(&mut self, entries: &EncodedEntries, is_copy: bool) -> Result<(), StoreError> {
         let mut written = self.file.write(entries, is_copy);
         // A write without entries needs no space, and so does not show that there is some again.
         if written.is_ok() && entries.is_empty() && self.failure() == Some(StoreError::DiskFull) {
@@ -282,7 +317,7 @@ impl OpenFile {
         Ok(self.outbox.insert(outbox))
     }
 
-    fn write(&mut self, entries: &[wire::RecordEntry], is_copy: bool) -> Result<(), StoreError> {
+    fn write(&mut self, entries: &EncodedEntries, is_copy: bool) -> Result<(), StoreError> {
         let written = self.try_write(entries, is_copy);
         if written.is_err() {
             self.outbox = None;
@@ -293,11 +328,7 @@ impl OpenFile {
         written
     }
 
-    fn try_write(
-        &mut self,
-        entries: &[wire::RecordEntry],
-        is_copy: bool,
-    ) -> Result<(), StoreError> {
+    fn try_write(&mut self, entries: &EncodedEntries, is_copy: bool) -> Result<(), StoreError> {
         self.outbox()?;
         let positions = self.progress.state().positions;
         if entries.is_empty() && self.saved == Some(positions) {
@@ -306,7 +337,7 @@ impl OpenFile {
         let head = self.outbox()?.write(entries, is_copy, positions)?;
         self.saved = Some(Positions { head, ..positions });
         self.progress.advance(|positions| positions.head = head);
-        if entries.iter().any(is_erasure) {
+        if entries.has_erasure {
             self.erasure = Some(head);
         }
         // The entries are on disk, so a failure of the upkeep must not make the caller repeat them.
@@ -356,6 +387,26 @@ mod tests {
     }
 
     #[test]
+    fn unsaved_entries_are_bounded_and_keep_their_earliest_call() {
+        let ended = |started_unix_nanos| wire::RecordEntry {
+            change: Some(Change::Ended(wire::StoredRecord {
+                started_unix_nanos,
+                answered_unix_nanos: 9,
+                ..Default::default()
+            })),
+            ..Default::default()
+        };
+        let mut unsaved = Unsaved {
+            count: MAX_UNSAVED - 2,
+            ..Unsaved::default()
+        };
+        assert_eq!(unsaved.add(vec![ended(2)]), []);
+        assert_eq!(unsaved.add(vec![ended(3), ended(1)]), [ended(1)]);
+        assert_eq!(unsaved.entries.decode(), [ended(2), ended(3)]);
+        assert_eq!((unsaved.records, unsaved.billed_since), (2, Some(2)));
+    }
+
+    #[test]
     fn erasure_reaches_the_file_after_a_restart() {
         let dir = tempfile::tempdir().unwrap();
         let start = || {
@@ -375,13 +426,15 @@ mod tests {
             change: Some(Change::ErasedNumber(NUMBER.to_owned())),
             ..Default::default()
         };
-        start().write(&[erasure], false).unwrap();
+        start()
+            .write(&EncodedEntries::new(&[erasure]), false)
+            .unwrap();
         assert!(has_number());
 
         let mut file = start();
         file.progress
             .advance(|positions| positions.local = positions.head);
-        file.write(&[], false).unwrap();
+        file.write(&EncodedEntries::default(), false).unwrap();
 
         assert!(!has_number());
     }

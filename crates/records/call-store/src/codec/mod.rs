@@ -5,6 +5,7 @@
 mod application_step;
 mod conversation;
 pub mod details;
+pub(crate) mod entries;
 pub(crate) mod record;
 pub(crate) mod trace;
 

@@ -1,5 +1,7 @@
 //! The stored form of a call's record.
 
+use std::sync::OnceLock;
+
 use bytes::Bytes;
 use prost::Message as _;
 use tandem_call_log::{
@@ -21,6 +23,39 @@ const KEY_EXCHANGES: [KeyExchange; 3] = [
     KeyExchange::SdesInClear,
     KeyExchange::Dtls,
 ];
+
+/// A record that the spool and the outbox both write. The first of them encodes it.
+#[derive(Clone)]
+pub(crate) struct SharedRecord {
+    record: Box<CallRecord>,
+    encoded: OnceLock<Bytes>,
+}
+
+impl SharedRecord {
+    pub(crate) fn new(record: Box<CallRecord>) -> Self {
+        Self {
+            record,
+            encoded: OnceLock::new(),
+        }
+    }
+
+    pub(crate) fn record(&self) -> &CallRecord {
+        &self.record
+    }
+
+    pub(crate) fn encoded(&self) -> &Bytes {
+        self.encoded.get_or_init(|| to_bytes(&self.record))
+    }
+
+    /// The record, and its octets if it has been encoded.
+    pub(crate) fn into_parts(self) -> (Box<CallRecord>, Option<Bytes>) {
+        (self.record, self.encoded.into_inner())
+    }
+}
+
+pub(crate) fn to_bytes(record: &CallRecord) -> Bytes {
+    encode(record).encode_to_vec().into()
+}
 
 pub(crate) fn key(record: &CallRecord) -> wire::RecordKey {
     wire::RecordKey {

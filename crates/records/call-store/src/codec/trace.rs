@@ -13,14 +13,35 @@ use super::{address, application_step, codec_name};
 /// The largest trace that is read. The length in a damaged one must not be able to exhaust the memory.
 const MAX_TRACE_LEN: u32 = 64 << 20;
 const MEDIA_DIRECTIONS: [&str; 4] = ["sendrecv", "sendonly", "recvonly", "inactive"];
+/// The number of the field `StoredTraceEntries.entries`.
+const ENTRIES_FIELD: u32 = 1;
+/// Enough for the entries of an ordinary call.
+const USUAL_LEN: usize = 8 << 10;
 
 /// The messages of a call repeat each other, so LZ4 leaves about a third.
 pub(crate) fn compress(trace: Captured) -> Bytes {
-    let stored = wire::StoredTraceEntries {
-        entries: trace.entries.into_iter().map(encode).collect(),
+    let mut octets = Vec::with_capacity(USUAL_LEN);
+    let mut messages = MessageEncoder::default();
+    for Entry { at, event } in trace.entries {
+        let stored = match event {
+            TraceEvent::Message(message) => messages.encode(message),
+            TraceEvent::Media(fact) => &mut encode_fact(fact),
+            TraceEvent::Application(step) => &mut wire::StoredTraceEntry {
+                kind: "application".to_owned(),
+                step: Some(application_step::encode(&step)),
+                ..Default::default()
+            },
+        };
+        let since_1970 = at.duration_since(UNIX_EPOCH).unwrap_or_default();
+        stored.unix_nanos = since_1970.as_nanos().try_into().unwrap_or(u64::MAX);
+        prost::encoding::message::encode(ENTRIES_FIELD, stored, &mut octets);
+    }
+    let rest = wire::StoredTraceEntries {
+        entries: Vec::new(),
         left_out: trace.left_out,
     };
-    lz4_flex::block::compress_prepend_size(&stored.encode_to_vec()).into()
+    rest.encode_raw(&mut octets);
+    lz4_flex::block::compress_prepend_size(&octets).into()
 }
 
 /// `None` if the bytes are damaged.
@@ -36,35 +57,30 @@ pub(crate) fn parse(compressed: &[u8]) -> Option<Captured> {
     })
 }
 
-fn encode(entry: Entry) -> wire::StoredTraceEntry {
-    let since_1970 = entry.at.duration_since(UNIX_EPOCH).unwrap_or_default();
-    let stored = match entry.event {
-        TraceEvent::Message(message) => encode_message(message),
-        TraceEvent::Media(fact) => encode_fact(fact),
-        TraceEvent::Application(step) => wire::StoredTraceEntry {
-            kind: "application".to_owned(),
-            step: Some(application_step::encode(&step)),
-            ..Default::default()
-        },
-    };
-    wire::StoredTraceEntry {
-        unix_nanos: since_1970.as_nanos().try_into().unwrap_or(u64::MAX),
-        ..stored
-    }
+/// Reuses one entry for the messages of a trace. Most have the same flow, and formatting its addresses would cost more
+/// than compressing the message.
+#[derive(Default)]
+struct MessageEncoder {
+    flow: Option<Flow>,
+    stored: wire::StoredTraceEntry,
 }
 
-fn encode_message(message: SipMessage) -> wire::StoredTraceEntry {
-    wire::StoredTraceEntry {
-        kind: match message.direction {
-            Direction::Received => "received".to_owned(),
-            Direction::Sent => "sent".to_owned(),
-        },
-        local: message.flow.local.to_string(),
-        remote: message.flow.peer.to_string(),
-        transport: message.flow.transport.as_str().to_owned(),
-        octets: message.octets.into(),
-        is_retransmission: message.is_retransmission,
-        ..Default::default()
+impl MessageEncoder {
+    fn encode(&mut self, message: SipMessage) -> &mut wire::StoredTraceEntry {
+        let stored = &mut self.stored;
+        if self.flow.replace(message.flow) != Some(message.flow) {
+            stored.local = message.flow.local.to_string();
+            stored.remote = message.flow.peer.to_string();
+            stored.transport = message.flow.transport.as_str().to_owned();
+        }
+        let kind = match message.direction {
+            Direction::Received => "received",
+            Direction::Sent => "sent",
+        };
+        kind.clone_into(&mut stored.kind);
+        stored.octets = message.octets.into();
+        stored.is_retransmission = message.is_retransmission;
+        stored
     }
 }
 
@@ -166,4 +182,38 @@ fn decode_fact(stored: &wire::StoredTraceEntry) -> Option<MediaFact> {
         },
         _ => return None,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+
+    use super::*;
+
+    #[test]
+    fn each_message_keeps_its_own_fields() {
+        let address = |port| (Ipv4Addr::LOCALHOST, port).into();
+        let message = |transport, port, direction, is_retransmission| {
+            TraceEvent::Message(SipMessage {
+                direction,
+                flow: Flow::new(transport, address(5060), address(port)),
+                octets: port.to_string().into_bytes(),
+                is_retransmission,
+            })
+        };
+        let events = [
+            message(Transport::Udp, 1, Direction::Received, true),
+            message(Transport::Udp, 1, Direction::Sent, false),
+            TraceEvent::Media(MediaFact::Key),
+            message(Transport::Tcp, 2, Direction::Sent, false),
+            message(Transport::Udp, 1, Direction::Received, false),
+        ];
+        let times = (1..).map(|seconds| UNIX_EPOCH + Duration::from_secs(seconds));
+        let entries = times.zip(events).map(|(at, event)| Entry { at, event });
+        let trace = Captured {
+            entries: entries.collect(),
+            left_out: 3,
+        };
+        assert_eq!(parse(&compress(trace.clone())), Some(trace));
+    }
 }

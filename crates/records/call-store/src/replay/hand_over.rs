@@ -10,7 +10,7 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use super::log::{REPLAY_ENTRIES, ReplayLog};
-use crate::outbox::{OutboxFile, Positions, Rows};
+use crate::outbox::{OutboxFile, Positions, READ_BYTES, Rows};
 use crate::{StoreError, database};
 
 /// Reads the replay log of a closed store. Every method blocks.
@@ -39,7 +39,7 @@ impl ReplayHandOver {
         let outbox = OutboxFile::in_dir(dir);
         let mut position = positions.postgres;
         while position < positions.head {
-            for row in outbox.read(position, positions.head, Rows::All)? {
+            for row in outbox.read(position, positions.head, Rows::All, READ_BYTES)? {
                 position = row.sequence;
                 hand_over.note_waiting(&row.entries)?;
             }

@@ -119,7 +119,7 @@ impl Replicator {
             return Err(Status::failed_precondition("this node is stopping"));
         }
         self.copies
-            .keep(entries.to_vec())
+            .keep(entries)
             .await
             .map_err(|error| Status::resource_exhausted(error.to_string()))?;
         // Only now, because a repair that follows from this note must find the entries.

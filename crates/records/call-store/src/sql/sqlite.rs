@@ -39,13 +39,20 @@ impl Sqlite {
         Ok(sqlite)
     }
 
-    /// Opens a file that exists. Statements fail with [`StoreError::TooSlow`] after the deadline.
-    pub(crate) fn for_reading(path: &Path, deadline: Option<Instant>) -> Result<Self, StoreError> {
+    /// Opens a file that exists.
+    pub(crate) fn for_reading(path: &Path) -> Result<Self, StoreError> {
         let flags = OpenFlags::SQLITE_OPEN_READ_ONLY | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-        let mut connection = Connection::open_with_flags(path, flags)?;
-        let is_late = deadline.map(|deadline| move || Instant::now() > deadline);
-        connection.progress_handler(DEADLINE_INTERVAL, is_late)?;
-        Self::new(connection)
+        Self::new(Connection::open_with_flags(path, flags)?)
+    }
+
+    /// Statements fail with [`StoreError::TooSlow`] after the deadline.
+    pub(crate) fn set_deadline(&mut self, deadline: Instant) -> Result<(), StoreError> {
+        let is_late = move || Instant::now() > deadline;
+        Ok(self.0.progress_handler(DEADLINE_INTERVAL, Some(is_late))?)
+    }
+
+    pub(crate) fn is_in_transaction(&self) -> bool {
+        !self.0.is_autocommit()
     }
 
     /// The size of the file without its free pages.
@@ -128,16 +135,20 @@ pub(crate) fn empty_write_ahead_log(sqlite: &mut dyn Sql) -> Result<(), StoreErr
 }
 
 fn rows(statement: &mut CachedStatement<'_>, parameters: &[Value]) -> Result<Vec<Row>, StoreError> {
-    let columns: Arc<[String]> = statement.column_names().map(str::to_owned).collect();
-    let rows = statement.query_map(params_from_iter(parameters), |row| {
-        Ok(Row {
-            columns: Arc::clone(&columns),
-            values: (0..columns.len())
-                .map(|index| row.get_ref(index).map(value))
-                .collect::<Result<_, _>>()?,
-        })
-    })?;
-    Ok(rows.collect::<Result<_, _>>()?)
+    let mut rows = statement.query(params_from_iter(parameters))?;
+    let mut read: Vec<Row> = Vec::new();
+    while let Some(row) = rows.next()? {
+        // The names are copied only for a row, because the look-ups for each new record usually find none.
+        let columns = match read.first() {
+            Some(first) => Arc::clone(&first.columns),
+            None => row.as_ref().column_names().map(str::to_owned).collect(),
+        };
+        let values = (0..columns.len())
+            .map(|index| row.get_ref(index).map(value))
+            .collect::<Result<_, _>>()?;
+        read.push(Row { columns, values });
+    }
+    Ok(read)
 }
 
 fn value(value: ValueRef<'_>) -> Value {

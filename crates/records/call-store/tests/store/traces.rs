@@ -71,3 +71,19 @@ async fn late_callback_reaches_the_stored_trace() {
     writer.expect("on").add(callback, Instant::now());
     assert_eq!(stored_messages(node, &record).await, 3);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn burst_of_calls_keeps_all_traces() {
+    let node = Node::start(None).await;
+    for record in (0..2_000).map(call) {
+        node.capture
+            .begin(record.sip_call_id.as_bytes(), record.id.project());
+        send(&node, &record, "INVITE");
+        node.end(&record);
+    }
+    let node = node.restart().await;
+    let count = rusqlite::Connection::open(node.file("calls.db"))
+        .unwrap()
+        .query_row("SELECT count(*) FROM traces", [], |row| row.get(0));
+    assert_eq!(count, Ok(2_000));
+}
