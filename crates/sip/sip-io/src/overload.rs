@@ -135,7 +135,8 @@ mod tests {
             now = now.max(arrived_at);
             let waited = now - arrived_at;
             assert!(waited <= Duration::from_millis(stall_ms + 250));
-            let is_served = overload.judge(source, waited, now) == Lateness::InTime;
+            let is_served = !overload.may_be_late(waited)
+                || overload.judge(source, waited, now) == Lateness::InTime;
             now += interval * if is_served { load_percent } else { 2 } / 100;
             !is_served
         };
