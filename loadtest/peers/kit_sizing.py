@@ -17,6 +17,10 @@ FORWARDED_CALLS = int(os.environ.get("SIZING_CALLS", "100"))
 AGENT_CALLS = int(os.environ.get("SIZING_AGENT_CALLS", "12"))
 MEASURED_S = 10
 SETTLE_S = 4
+RECEIVED = 'tandem_rtp_packets_total{kind="received"}'
+PACKETS_PER_SECOND = 50
+# On a busy machine SIPp sends fewer packets, and the load then costs less than it should.
+MIN_AUDIO_SHARE = 0.9
 
 
 def start_kit(server: Server, report: str, *options: object) -> "subprocess.Popen[bytes]":
@@ -34,7 +38,7 @@ def predicted_cores(server: Server, calls: int, target: int, call_s: int, *optio
 
 
 def measured_cores(server: Server, calls: int, call_s: int, *options: str) -> tuple[float, int]:
-    """By the clocks of the processes, which the kit does not read. Also returns the failed calls."""
+    """By the clocks of the processes, which the kit does not read. Also returns the faults: failed calls, and audio that never came."""
     with tempfile.TemporaryDirectory() as report:
         with start_kit(server, report, "--concurrent", calls, "--duration", call_s, "--step", SETTLE_S + MEASURED_S + 1, *options) as kit:
             while not Path(report, "inbound", f"{calls / call_s:g}").exists():
@@ -42,11 +46,14 @@ def measured_cores(server: Server, calls: int, call_s: int, *options: str) -> tu
                     sys.exit("The SIPp kit has failed.")
                 time.sleep(0.1)
             time.sleep(call_s + SETTLE_S)
+            expected_packets = PACKETS_PER_SECOND * MEASURED_S * server.metric("tandem_calls_active")
+            packets = -server.metric(RECEIVED)
             begun, before = time.monotonic(), sum(server.cpu_us().values())
             time.sleep(MEASURED_S)
             cores = (sum(server.cpu_us().values()) - before) / 1e6 / (time.monotonic() - begun)
+            packets += server.metric(RECEIVED)
         [step] = json.loads(Path(report, "results.json").read_text())[0]["steps"]
-    return cores, step["failed"] + step["silent"]
+    return cores, step["failed"] + step["silent"] + max(round(MIN_AUDIO_SHARE * expected_packets) - packets, 0)
 
 
 def check(results: Results, row: str, server: Server, calls: int, target: int, call_s: int, *options: str) -> None:

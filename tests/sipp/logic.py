@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from sipp_kit import KitError
 from sipp_kit.command import read_options
 from sipp_kit.gate import Gate
-from sipp_kit.meter import Reading, cores_between
+from sipp_kit.meter import Reading, audio_share, cores_between
 from sipp_kit.report import Result
 from sipp_kit.sizing import Costs, Curve, Demand, Point, Sample, Sizing
 
@@ -81,6 +81,14 @@ def unusable_measurements():
     assert "--metrics" in error_of(lambda: Reading.from_page("the page", "<html>"))
 
 
+def missing_audio_is_reported():
+    page = 'process_cpu_seconds_total 1.5\ntandem_calls_active 4\ntandem_rtp_packets_total{kind="received"} 1000\n'
+    assert Reading.from_page("the page", page).received_packets == 1000
+    share = audio_share([Reading(0, 1, 4, 0)], [Reading(10, 2, 4, 1000)])
+    costs = Costs.from_samples(1, 1, IDLE, Sample(2, 0.05, 1, 1, 0.06), Sample(4, 0.08, 1, 1, 0.09, share))
+    assert "only 50 % of the audio" in Sizing.from_costs(costs, Demand(4, 180, 2, 2)).lines()[-1]
+
+
 def bad_options():
     for arguments, text in [
         ("--concurrent 0", "whole number"), ("--concurrent 5,", "whole number"), ("--concurrent 5 --rate 2", "leave out --rate"),
@@ -95,4 +103,4 @@ def bad_options():
 
 
 LOGIC = [thresholds, gate_needs_every_step, costs_are_separated, each_filled_thread_has_wake_ups, noise_makes_no_call_free_or_dearer,
-         machines_after_the_loss_of_a_region, unusable_measurements, bad_options]
+         machines_after_the_loss_of_a_region, unusable_measurements, missing_audio_is_reported, bad_options]

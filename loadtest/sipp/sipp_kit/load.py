@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 
 from . import KitError
 from .cluster import ROOM, SIP, ApiError, Objects, ProcessorUse
-from .meter import cores_between
+from .meter import audio_share, cores_between
 from .programs import RESPONSE_SECONDS, Log, Sipp, StandInAgent, TlsTunnel, free_port
 from .sizing import Costs, Sample
 
@@ -192,7 +192,7 @@ class Load:
 
     def _measure_costs(self, step):
         """The steps cannot tell set-up from talk, because both grow with the rate. Stays within the load of this step."""
-        idle_cores, _ = self._cores_after(SETTLE_SECONDS)
+        idle_cores = cores_between(*self._readings_after(SETTLE_SECONDS))
         low, _ = self._sample("cost-low", step, SAMPLE_SHARES[0])
         high, gateways = self._sample("cost-high", step, SAMPLE_SHARES[1])
         return Costs.from_samples(len(self._meter.urls), gateways, idle_cores, low, high)
@@ -209,9 +209,9 @@ class Load:
         short_calls = math.ceil(rate * phase_seconds)
         with contextlib.ExitStack() as stack:
             holders = self._start_callers(stack, self._folder(f"{label}/held"), step.rate, held, ramp_seconds + 2 * phase_seconds)
-            held_cores, gateways = self._cores_after(ramp_seconds + SETTLE_SECONDS)
+            before, after = self._readings_after(ramp_seconds + SETTLE_SECONDS)
             short = self._start_callers(stack, self._folder(f"{label}/short"), rate, short_calls, seconds)
-            busy_cores, _ = self._cores_after(SETTLE_SECONDS)
+            busy_cores = cores_between(*self._readings_after(SETTLE_SECONDS))
             callers = [*holders.values(), *short.values()]
             self._wait(lambda: all(sipp.has_ended() for sipp in callers), time.monotonic() + ramp_seconds + 2 * RESPONSE_SECONDS)
         completed = sum(len(sipp.log().completed) for sipp in callers)
@@ -223,16 +223,17 @@ class Load:
             lines = [f"calls failed while the costs were measured, and {completed} of {held + short_calls} completed: try a smaller load",
                      *(f"{count} failed: {fault}" for fault, count in faults.items()), f"SIPp's files are in {self._folder(label)}"]
             raise KitError("\n  ".join(lines))
+        gateways = sum(node.calls > 0 for node in before)
         if not gateways:
             raise KitError("none of the nodes whose metrics were read had a call: name the page of each node with --metrics")
-        return Sample(held, held_cores, rate, seconds, busy_cores), gateways
+        return Sample(held, cores_between(before, after), rate, seconds, busy_cores, audio_share(before, after)), gateways
 
-    def _cores_after(self, seconds):
-        """Waits, and then measures all nodes for the length of a step. Also returns how many of them have calls."""
+    def _readings_after(self, seconds):
+        """Waits, and then reads all nodes before and after the length of a step."""
         self._wait(lambda: False, time.monotonic() + seconds)
         before = self._meter.read()
         self._wait(lambda: False, time.monotonic() + self._options.step)
-        return cores_between(before, self._meter.read()), sum(node.calls > 0 for node in before)
+        return before, self._meter.read()
 
     def _is_silent(self, record):
         return not has_audio(record) or (self._agent is not None and record.get("first_word_seconds") is None)

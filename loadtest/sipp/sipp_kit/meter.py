@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from . import KitError
 
 TIMEOUT_SECONDS = 10
+PACKETS_PER_SECOND = 50
 REMEDY = "name the page of each node with --metrics, and set TANDEM_METRICS_TOKEN if they need a token"
 
 
@@ -18,13 +19,15 @@ class Reading:
     time: float
     processor_seconds: float
     calls: float
+    received_packets: float = 0
 
     @classmethod
     def from_page(cls, url: str, page: str) -> "Reading":
-        values = dict(re.findall(r"(?m)^(process_cpu_seconds_total|tandem_calls_active) (\S+)$", page))
+        values = dict(re.findall(r"(?m)^([^#\s]\S*) (\S+)$", page))
         if "process_cpu_seconds_total" not in values:
             raise KitError(f"{url} has no process_cpu_seconds_total: {REMEDY}")
-        return cls(time.monotonic(), float(values["process_cpu_seconds_total"]), float(values.get("tandem_calls_active", 0)))
+        return cls(time.monotonic(), float(values["process_cpu_seconds_total"]), float(values.get("tandem_calls_active", 0)),
+                   float(values.get('tandem_rtp_packets_total{kind="received"}', 0)))
 
 
 def cores_between(before: list[Reading], after: list[Reading]) -> float:
@@ -32,6 +35,12 @@ def cores_between(before: list[Reading], after: list[Reading]) -> float:
     if min(shares) < 0:
         raise KitError("a node has restarted while its cost was measured: run the test again")
     return sum(shares)
+
+
+def audio_share(before: list[Reading], after: list[Reading]) -> float:
+    """The share of the calls' packets that has arrived. An overloaded SIPp skips packets without a gap in their numbers."""
+    expected = sum(PACKETS_PER_SECOND * min(first.calls, last.calls) * (last.time - first.time) for first, last in zip(before, after))
+    return sum(last.received_packets - first.received_packets for first, last in zip(before, after)) / expected if expected else 1
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ THREAD_SHARE = 0.4
 MIN_MARGINAL_SHARE = 0.5
 # Beyond this multiple of the measured calls, the report asks for a larger test.
 MAX_EXTRAPOLATION = 5
+MIN_AUDIO_SHARE = 0.9
 MAX_MACHINES = 1_000_000
 
 
@@ -51,6 +52,8 @@ class Sample:
     rate: float
     seconds: float
     busy_cores: float
+    # Of the held calls' packets, the share that reached the nodes.
+    audio_share: float = 1
 
 
 @dataclass(frozen=True)
@@ -63,6 +66,7 @@ class Costs:
     idle: float
     talk: Curve
     set_up: Curve
+    audio_share: float
 
     @classmethod
     def from_samples(cls, nodes: int, gateways: int, idle_cores: float, low: Sample, high: Sample) -> "Costs":
@@ -77,7 +81,7 @@ class Costs:
         talk = Curve(talk_point(low), talk_point(high))
         if talk.high.cores <= 0:
             raise KitError("the calls cost too little to be measured: run more of them, on a cluster without other load")
-        return cls(nodes, gateways, idle_cores / nodes, talk, Curve(set_up_point(low), set_up_point(high)))
+        return cls(nodes, gateways, idle_cores / nodes, talk, Curve(set_up_point(low), set_up_point(high)), min(low.audio_share, high.audio_share))
 
     def of_gateway(self, calls: float, call_seconds: float) -> float:
         """Without its idle time."""
@@ -133,6 +137,9 @@ class Sizing:
         if calls > MAX_EXTRAPOLATION * costs.talk.high.load:
             lines.append(f"this extends a measurement of {costs.talk.high.load:.0f} calls at a gateway to {calls:,.0f}. "
                          "Few calls cost more each, so a larger test may find that fewer machines do")
+        if costs.audio_share < MIN_AUDIO_SHARE:
+            lines.append(f"these figures are too low, because only {100 * costs.audio_share:.0f} % of the audio reached the nodes. "
+                         "Run SIPp on a faster machine of its own, or hold fewer calls")
         return lines
 
 
