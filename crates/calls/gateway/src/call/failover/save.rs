@@ -16,6 +16,7 @@ use tandem_sip_proto::{Endpoint, Flow, PendingInvite};
 use super::audio::PeerMedia;
 use super::is_established;
 use crate::call::media::CallMedia;
+use crate::call::options::CallProfile;
 use crate::call::{CallContext, LiveCall, Side, next_hop};
 use crate::config::GatewayConfig;
 use crate::saved_call::{RingingCall, outline, to_wire};
@@ -174,7 +175,7 @@ fn unconfirmed_state(call: &mut LiveCall, cx: &CallContext<'_>) -> Option<State>
     if let Some(invite) = received.and_then(|tx| cx.endpoint.received_invite(tx)) {
         call.failover.copy.keep_invite(invite);
     }
-    let invites = pending_invites(call, cx.endpoint);
+    let invites = pending_invites(call.profile(), call.failover.copy.invite(), cx.endpoint);
     let node = cx.node();
     let caller_host = caller_host(&call.side, node.services);
     // A caller that has connected over TLS must prove the name of its trunk or its URI, as after an answer (RFC 5922 §7.3).
@@ -249,18 +250,22 @@ fn floating_port(
     })
 }
 
-/// The INVITEs that another process must end. That of a caller is only known if it was saved before its 200.
-fn pending_invites(call: &LiveCall, endpoint: &Endpoint) -> Vec<PendingInvite> {
-    let inbound = match &call.side {
+/// The INVITEs that another process must end. `received` is that of a caller, if it was saved before its 200.
+fn pending_invites(
+    call: CallProfile<'_>,
+    received: Option<&PendingInvite>,
+    endpoint: &Endpoint,
+) -> Vec<PendingInvite> {
+    let inbound = match call.side {
         Side::Inbound(inbound) => inbound,
         Side::Outbound(outbound) => return outbound.pending_invites(endpoint),
     };
-    let mut invite = call.failover.copy.invite().cloned();
-    if call.is_answered() {
+    let mut invite = received.cloned();
+    if call.is_answered {
         // Without a head, the caller gets a BYE and no 503.
         let headless = PendingInvite {
             head: Bytes::new(),
-            flow: call.peer.flow(),
+            flow: call.flow,
             early: Vec::new(),
         };
         invite.get_or_insert(headless).early = vec![inbound.dialog.save()];
