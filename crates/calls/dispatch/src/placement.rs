@@ -307,12 +307,11 @@ fn choose(
             if chosen.is_some_and(|best| best.node == one.node) {
                 return (one.node, Outcome::Chosen);
             }
-            match request.judge(one) {
-                Outcome::NotNeeded if request.is_room_gateway(one) => {
-                    (one.node, Outcome::NearlyFull)
-                }
-                outcome => (one.node, outcome),
+            let outcome = request.judge(one);
+            if outcome == Outcome::NotNeeded && request.is_room_gateway(one) {
+                return (one.node, Outcome::NearlyFull);
             }
+            (one.node, outcome)
         };
         let mut outcomes: Vec<_> = there.iter().map(outcome).collect();
         outcomes.sort_unstable();
