@@ -262,6 +262,14 @@ impl OwnCalls {
         self.backlogs.get(&place).is_some_and(VecDeque::is_empty)
     }
 
+    /// Whether a place lacks no more than ends of calls and their BYEs.
+    pub(crate) fn lacks_only_ends(&self, place: CopyTarget) -> bool {
+        let is_end = |id| self.calls.get(id).is_none_or(|call| call.copy.is_bye);
+        self.backlogs
+            .get(&place)
+            .is_some_and(|backlog| backlog.iter().all(is_end))
+    }
+
     /// The next changes for a place, which may be none. The caller fills in the primary and its line.
     pub(crate) fn next_batch(&mut self, place: CopyTarget) -> Batch {
         let mut batch = Batch {

@@ -19,6 +19,11 @@ use crate::{Decision, Digest, Member, Members, NodeId, Outgoing, Output, Process
 
 /// The most time between two batches while calls last. A standby suspects the primary after two missing ones.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+/// How long a busy gateway collects the ends of calls for one batch. Its other changes never wait, because the gateway has
+/// already collected them for most of the time that a crash may lose.
+const END_PAUSE: Duration = Duration::from_millis(20);
+/// A gateway is busy once it is this far ahead of one batch for each [`END_PAUSE`].
+const BURST_TOLERANCE: Duration = Duration::from_millis(200);
 /// How long a standby may take for one request.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long other gateways are preferred to one that has failed to store a batch.
@@ -58,6 +63,8 @@ struct Feed {
     term: u64,
     /// When the last batch was sent.
     sent_at: Instant,
+    /// When the batches so far would all have been sent, at one for each [`END_PAUSE`].
+    paced_until: Instant,
     /// The batch that has no reply yet. There is only one, so that batches cannot overtake each other.
     pending: Option<Sent>,
     /// The last batch that was stored.
@@ -72,6 +79,24 @@ struct Feed {
 }
 
 impl Feed {
+    /// How long a batch with only ends must still wait.
+    fn end_pause(&self, now: Instant) -> Duration {
+        self.paced_until
+            .saturating_duration_since(now + BURST_TOLERANCE)
+    }
+
+    fn is_due(&self, own: &OwnCalls, place: CopyTarget, now: Instant) -> bool {
+        let may_wait = own.is_up_to_date(place)
+            || (!self.end_pause(now).is_zero() && own.lacks_only_ends(place));
+        self.pending.is_none() && (!may_wait || now >= self.sent_at + REFRESH_INTERVAL)
+    }
+
+    fn note_batch(&mut self, sent: Sent) {
+        self.sent_at = sent.at;
+        self.paced_until = self.paced_until.clamp(sent.at, sent.at + BURST_TOLERANCE) + END_PAUSE;
+        self.pending = Some(sent);
+    }
+
     /// Whether the standby may have heard nothing from this process for `gap_limit`.
     fn is_overdue(&self, gap_limit: Duration, now: Instant) -> bool {
         let heard = self.stored.or(self.pending);
@@ -121,6 +146,17 @@ impl Standbys {
         if self.replaces_former(own) {
             self.release_former(primary, own, members, now, outputs);
         }
+    }
+
+    /// When the ends that [`Self::advance`] has held back are due.
+    pub(crate) fn poll_timeout(&self, own: &OwnCalls, now: Instant) -> Option<Instant> {
+        self.feeds
+            .iter()
+            .filter(|(node, feed)| {
+                feed.pending.is_none() && !own.is_up_to_date(CopyTarget::Standby(**node))
+            })
+            .map(|(_, feed)| now + feed.end_pause(now))
+            .min()
     }
 
     /// Notes that a standby has stored its batch. After a gap of `gap_limit`, it may have taken over calls meanwhile.
@@ -319,6 +355,7 @@ impl Standbys {
             let feed = Feed {
                 term,
                 sent_at: now,
+                paced_until: now,
                 pending: None,
                 stored: None,
                 complete_version: 0,
@@ -353,8 +390,7 @@ impl Standbys {
         let line = self.line();
         for (&node, feed) in &mut self.feeds {
             let place = CopyTarget::Standby(node);
-            let is_due = !own.is_up_to_date(place) || now >= feed.sent_at + REFRESH_INTERVAL;
-            if !is_due || feed.pending.is_some() {
+            if !feed.is_due(own, place, now) {
                 continue;
             }
             let region = members.get(node).and_then(|member| member.region.as_ref());
@@ -365,8 +401,7 @@ impl Standbys {
             batch.saved = saved
                 .map(|(id, copy)| (id, copy.for_region(region)))
                 .collect();
-            feed.sent_at = now;
-            feed.pending = Some(Sent {
+            feed.note_batch(Sent {
                 at: now,
                 version: batch.version,
                 digest: batch.is_complete.then(|| own.digest()),
@@ -419,5 +454,86 @@ impl Standbys {
             MAX_RETRY_PAUSE.min(before.pause * 2)
         });
         self.failures.insert(node, Failure { at: now, pause });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Saved;
+    use crate::members::tests::members;
+
+    const STEP: Duration = Duration::from_millis(5);
+
+    /// A primary with one standby, which answers at once.
+    struct Primary {
+        standbys: Standbys,
+        own: OwnCalls,
+        now: Instant,
+    }
+
+    fn id(number: u32) -> CallId {
+        CallId::try_new(format!("SCL_{number}")).expect("an id")
+    }
+
+    impl Primary {
+        fn with_calls(count: u32) -> Self {
+            let mut primary = Self {
+                standbys: Standbys::default(),
+                own: OwnCalls::default(),
+                now: Instant::now(),
+            };
+            for number in 0..count {
+                primary.own.save(&id(number), Saved::default());
+            }
+            assert!(primary.step());
+            primary
+        }
+
+        /// Returns whether a batch is sent.
+        fn step(&mut self) -> bool {
+            self.now += STEP;
+            let mut outputs = Outputs::new();
+            let members = members(11, &[12]);
+            self.standbys.advance(
+                Process::default(),
+                &mut self.own,
+                &members,
+                self.now,
+                &mut outputs,
+            );
+            let feed = &self.standbys.feeds[&12];
+            let (term, has_sent) = (feed.term, feed.pending.is_some());
+            self.standbys
+                .handle_stored(12, term, None, Duration::from_secs(1), self.now);
+            has_sent
+        }
+
+        fn end(&mut self, number: u32) -> bool {
+            self.own.remove(&id(number));
+            self.step()
+        }
+    }
+
+    #[test]
+    fn only_a_busy_gateway_collects_ends() {
+        let mut primary = Primary::with_calls(1_000);
+        assert!((0..10).all(|number| primary.end(number)));
+        for number in 10..100 {
+            primary.end(number);
+        }
+        let sent = Vec::from_iter((100..300).map(|number| primary.end(number)));
+        assert!(
+            sent.chunks(4)
+                .all(|steps| steps.iter().filter(|is_sent| **is_sent).count() == 1)
+        );
+
+        for number in 1_000..1_100 {
+            primary.own.save(&id(number), Saved::default());
+            assert!(primary.step(), "the state of a call waits");
+        }
+        assert!(!primary.end(300));
+        let due_at = primary.standbys.poll_timeout(&primary.own, primary.now);
+        assert_eq!(due_at, Some(primary.now + END_PAUSE - STEP));
     }
 }

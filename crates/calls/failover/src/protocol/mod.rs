@@ -157,7 +157,10 @@ impl Protocol {
         let has_copies = self.held.replicas().next().is_some();
         let is_busy =
             !self.own.is_empty() || !self.standbys.is_idle() || self.notices.is_busy(&self.members);
-        (has_copies || (is_busy && self.config.is_clustered)).then(|| now + TICK)
+        let tick = (has_copies || (is_busy && self.config.is_clustered)).then(|| now + TICK);
+        tick.into_iter()
+            .chain(self.standbys.poll_timeout(&self.own, now))
+            .min()
     }
 
     /// The next action for the adapter.
