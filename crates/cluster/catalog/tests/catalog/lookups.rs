@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use tandem_catalog::{
-    Event, ListedNumbers, NamedKind, Object, ObjectId, ProjectCatalog, Projection,
+    Change, Event, ListedNumbers, NamedKind, Object, ObjectId, ProjectCatalog, Projection,
 };
 use tandem_model::{
     Account, AccountId, AccountSpec, DispatchRule, DispatchRuleId, DispatchRuleSpec, InboundTrunk,
@@ -80,10 +80,15 @@ impl Dice {
             }
         };
         match self.roll(4) {
-            0 => Event::deleted(object.id()),
-            _ => Event::updated(object),
+            0 => deletion(&object),
+            _ => Event::created(object),
         }
     }
+}
+
+fn deletion(object: &Object) -> Event {
+    let change = Change::new(Some(object.clone()), None);
+    change.expect("an object").event()
 }
 
 fn rule(id: u128, name: &str, scope: RuleScope) -> Object {

@@ -39,6 +39,11 @@ fn needs_of(object: &Object, catalog: &ProjectCatalog) -> Vec<Need> {
     needs
 }
 
+fn deletion(object: &Object) -> Event {
+    let change = Change::new(Some(object.clone()), None);
+    change.expect("an object").event()
+}
+
 fn some(rng: &mut StdRng, pool: &[&str]) -> Vec<String> {
     let chosen = pool.iter().filter(|_| rng.random_bool(0.35));
     chosen.map(ToString::to_string).collect()
@@ -140,9 +145,9 @@ fn followed_suspects_equal_a_full_check() {
         for _ in 0..100 {
             let object = random_object(&mut rng);
             let event = if rng.random_bool(0.2) {
-                Event::deleted(object.id())
+                deletion(&object)
             } else {
-                Event::updated(object)
+                Event::created(object)
             };
             catalog = catalog.assuming(&[event]);
             if rng.random_bool(0.3) {
@@ -185,7 +190,7 @@ fn change_checks_only_its_dependents() {
         };
         rule(index, info, Residency::ANYWHERE)
     };
-    let with_numbers = |numbers| Event::updated(trunk("a", numbers, TrunkOptions::default()));
+    let with_numbers = |numbers| Event::created(trunk("a", numbers, TrunkOptions::default()));
     let mut catalog = ProjectCatalog::default();
     let mut projection = Projection::<Suspects>::default();
     let mut checks_and_broken = |events: &[Event]| {
@@ -208,8 +213,5 @@ fn change_checks_only_its_dependents() {
     assert_eq!(checks_and_broken(&[]), (0, 0));
     // Both versions of the trunk, and the rule that loses its number.
     assert_eq!(checks_and_broken(&[with_numbers(&numbers[1..])]), (3, 1));
-    assert_eq!(
-        checks_and_broken(&[Event::deleted(rule_of(0).id())]),
-        (1, 0)
-    );
+    assert_eq!(checks_and_broken(&[deletion(&rule_of(0))]), (1, 0));
 }
