@@ -109,7 +109,12 @@ impl DiagnosisService {
         projects: ProjectScope,
     ) -> Result<Vec<(ProjectId, Finding)>, ApiError> {
         let cluster = self.plane.cluster_catalog();
-        let restricted = if projects == ProjectScope::All && !cluster.projects().is_empty() {
+        // Their check reads all trunks of the operator, and most projects have only lent ones.
+        let has_own_trunks = cluster
+            .of_each_project()
+            .skip(1)
+            .any(|own| own.outbound_trunks().next().is_some());
+        let restricted = if projects == ProjectScope::All && has_own_trunks {
             self.restricted_trunks(&cluster).await
         } else {
             BTreeMap::new()

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use futures::StreamExt as _;
 use tandem_catalog::ClusterCatalog;
 use tandem_dispatch::destinations::OperatorCarriers;
-use tandem_model::ProjectId;
+use tandem_model::{InboundTrunk, OutboundTrunk, ProjectId};
 use tandem_sip_io::Resolver;
 use tandem_sip_proto::Transport;
 use tandem_sip_proto::locate::Destination;
@@ -41,6 +41,9 @@ struct State {
     /// The revision of the operator's last change in `carriers`; `None` if they must be built again.
     revision: Option<u64>,
     carriers: Arc<OperatorCarriers>,
+    /// The trunks from which `carriers` were built. Comparing them costs a pointer each, and most changes concern rules.
+    inbound: Vec<Arc<InboundTrunk>>,
+    outbound: Vec<Arc<OutboundTrunk>>,
     resolved: BTreeMap<Name, ResolvedName>,
     /// The servers to which calls over the operator's trunks were redirected.
     redirected: RecentAddresses,
@@ -83,7 +86,14 @@ impl CarrierDirectory {
             .0
             .saturating_sub(operator.revisions_since_change());
         let mut state = lock(&self.state);
-        if state.revision.replace(revision) != Some(revision) {
+        let is_current = state.revision.replace(revision).is_some_and(|known| {
+            known == revision
+                || (operator.inbound_trunks().eq(&state.inbound)
+                    && operator.outbound_trunks().eq(&state.outbound))
+        });
+        if !is_current {
+            state.inbound = operator.inbound_trunks().cloned().collect();
+            state.outbound = operator.outbound_trunks().cloned().collect();
             let carriers = OperatorCarriers::new(operator)
                 .with_redirections(&self.redirect_hosts, state.redirected.to_vec())
                 .with_addresses(|server| {
@@ -228,4 +238,28 @@ fn variants(server: &Destination) -> Vec<Destination> {
         .into_iter()
         .chain([host, server.clone()])
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_catalog::Event;
+    use tandem_model::{InboundTrunkSpec, Revision, Stamps, TrunkId};
+
+    use super::*;
+
+    #[test]
+    fn carriers_are_built_again_only_for_other_trunks() {
+        let directory = CarrierDirectory::default();
+        let carriers = |revision, trunk| {
+            let created = Event::InboundTrunkCreated(Arc::new(InboundTrunk {
+                id: TrunkId::from_random(trunk),
+                stamps: Stamps::default(),
+                spec: InboundTrunkSpec::default(),
+            }));
+            directory.carriers(&ClusterCatalog::restored(Revision(revision), [created]))
+        };
+        let first = carriers(1, 1);
+        assert!(Arc::ptr_eq(&first, &carriers(2, 1)));
+        assert!(!Arc::ptr_eq(&first, &carriers(3, 2)));
+    }
 }
