@@ -405,7 +405,9 @@ impl Gateway {
                 };
                 route::ack(ack, &mut self.context(endpoint, now));
             }
-            Event::AckTimedOut { tx } => route::ack_timeout(tx, &mut self.context(endpoint, now)),
+            Event::AckTimedOut { tx } => {
+                route::ack_timeout(tx, None, &mut self.context(endpoint, now))
+            }
             Event::ServerFailed { tx } => {
                 self.delayed.cancel(tx, endpoint, now);
                 self.lookups.cancel(tx, endpoint, now);

@@ -96,7 +96,7 @@ fn call_that_is_ended_for_room_blames_the_node() {
     let trunk = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
     node.sip_api("CreateSIPInboundTrunk", &trunk);
     // Calls with one Call-ID share a thread, which keeps 256 of them without an ACK.
-    let caller = SipSocket::bind([127, 0, 0, 1].into());
+    let caller = SipSocket::bind(std::net::Ipv4Addr::LOCALHOST);
     let own = caller.address();
     let offer = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 9 RTP/AVP 0\r\n";
     for number in 0..257 {

@@ -62,18 +62,14 @@ pub(crate) fn ack(ack: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
     }
 }
 
-pub(crate) fn ack_timeout(invite: ServerTx, cx: &mut CallContext<'_>) {
+/// Ends a call without an ACK. `cause` is set if the ACK is not overdue yet, so that the caller is not blamed.
+pub(crate) fn ack_timeout(invite: ServerTx, cause: Option<ReasonCode>, cx: &mut CallContext<'_>) {
+    if let Some((cause, slot)) = cause.zip(cx.calls.slot_of_invite(invite)) {
+        cx.with_call(slot, |call, cx| call.end(cause, cx));
+    }
     if let Some(slot) = cx.calls.end_ack_wait(invite) {
         cx.with_call(slot, |call, cx| call.feed(Input::AckTimedOut, cx));
     }
-}
-
-/// Ends a call before its ACK is overdue, to make room for others. Its caller has broken no rule, so the reason is the node's.
-pub(crate) fn end_unconfirmed(invite: ServerTx, cx: &mut CallContext<'_>) {
-    if let Some(slot) = cx.calls.slot_of_invite(invite) {
-        cx.with_call(slot, |call, cx| call.end(ReasonCode::Overloaded, cx));
-    }
-    ack_timeout(invite, cx);
 }
 
 /// Notes that a callee answered after another one, or after the end of the call. The SIP stack has hung it up.

@@ -2,6 +2,7 @@
 
 use std::time::Instant;
 
+use tandem_model::ReasonCode;
 use tandem_sip_proto::Endpoint;
 
 use super::Gateway;
@@ -123,7 +124,8 @@ fn give_up_unconfirmed(gateway: &mut Gateway, endpoint: &mut Endpoint, now: Inst
     let heard_until = now - endpoint.input_lag().of_peers;
     while let Some(invite) = gateway.calls.unconfirmed().pop_due(heard_until) {
         endpoint.abandon(invite);
-        route::end_unconfirmed(invite, &mut gateway.context(endpoint, now));
+        let cause = Some(ReasonCode::Overloaded);
+        route::ack_timeout(invite, cause, &mut gateway.context(endpoint, now));
     }
 }
 
