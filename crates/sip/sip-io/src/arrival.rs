@@ -39,7 +39,7 @@ impl Clocks {
 
 /// Reads a connection, and notes when the last octet of each read has arrived.
 ///
-/// The kernel joins a few segments that wait, and keeps the latest of their stamps. So octets may be older, but never younger.
+/// The kernel joins a few segments that wait, and keeps the latest of their stamps. So octets may be older than their stamp.
 pub(crate) struct StampedReader<'a> {
     pub(crate) stream: &'a TcpStream,
     pub(crate) arrived_at: &'a mut Instant,

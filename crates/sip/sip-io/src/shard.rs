@@ -219,6 +219,7 @@ impl<T: TransactionUser> Shard<T> {
             } else {
                 self.epoll_timeout(are_timers_held)
             };
+            let waits_since = Instant::now();
             let count = match self.sender.inbox().wait(&self.epoll, &mut events, timeout) {
                 Ok(count) => count,
                 // As after SIGCONT. The sockets are not polled yet, so their input still counts as unread.
@@ -229,6 +230,8 @@ impl<T: TransactionUser> Shard<T> {
                 }
             };
             let polled_at = Instant::now();
+            let slept = (polled_at - waits_since).min(timeout.duration().unwrap_or_default());
+            self.unread.begin_poll(slept);
             has_streams = events[..count]
                 .iter()
                 .any(|event| (FIRST_CONNECTION..WAKER).contains(&event.data()));

@@ -29,6 +29,8 @@ enum Place {
 pub(crate) struct Unread {
     /// All other places were empty then.
     polled_at: Instant,
+    /// `polled_at` and the thread's sleep after it, during which no input has waited.
+    busy_since: Instant,
     /// The earliest arrival among the input of the sockets that the current poll has reported.
     oldest_of_poll: Option<Instant>,
     backlogs: BTreeMap<Place, Backlog>,
@@ -83,9 +85,21 @@ impl Unread {
     pub(crate) fn new(now: Instant) -> Self {
         Self {
             polled_at: now,
+            busy_since: now,
             oldest_of_poll: None,
             backlogs: BTreeMap::new(),
         }
+    }
+
+    /// Call it before the sockets of a poll have their turn.
+    pub(crate) fn begin_poll(&mut self, slept: Duration) {
+        self.busy_since = self.polled_at + slept;
+    }
+
+    /// The earliest time at which a connection may have had input to read. Its stamps can be older, because a segment
+    /// keeps its stamp while it waits for a lost one.
+    pub(crate) fn readable_since(&self, id: u64) -> Instant {
+        self.unread_since(id).unwrap_or(self.busy_since)
     }
 
     pub(crate) fn note_arrival(&mut self, arrived_at: Instant) {
@@ -206,6 +220,14 @@ mod tests {
         let lag = reader.unread.read_until().lag(None, reader.at(5020));
         assert_eq!(lag.of_sockets, Duration::from_secs(5));
         assert_eq!(reader.poll(5020), [0, 0]);
+    }
+
+    #[test]
+    fn connection_was_not_readable_while_the_thread_slept() {
+        let mut reader = Reader::new();
+        reader.poll(100);
+        reader.unread.begin_poll(Duration::from_millis(550));
+        assert_eq!(reader.unread.readable_since(7), reader.at(650));
     }
 
     #[test]

@@ -218,6 +218,10 @@ impl<T: TransactionUser> Shard<T> {
             // The ACK of a response that came with the end needs another connection.
             connection.mark_ended();
         }
+        let earliest = self.unread.readable_since(id);
+        for arrival in arrivals.iter_mut().chain([&mut connection.arrived_at]) {
+            *arrival = earliest.max(*arrival);
+        }
         // A full socket makes the peer hold its messages back, and their stamps do not show that wait. So once a connection
         // has not been empty for longer than a stall, all further time counts for its messages.
         let latest = self
