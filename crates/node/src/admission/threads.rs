@@ -10,6 +10,8 @@ use tandem_telemetry::instruments;
 /// The share of a core that a call with an agent is expected to take. It is well above the measured one, for slower machines
 /// and for recordings.
 const CALL_COST: f64 = 0.007;
+/// A thread with this load begins to lose audio.
+const SATURATED: f64 = 0.9;
 /// The name of a media thread without its number.
 pub(super) const MEDIA: &str = "rtp-";
 /// The name of a WebRTC thread without its number.
@@ -111,8 +113,11 @@ impl Thread {
 }
 
 /// The load that these threads can still take; `None` if there are none. A full thread gets no new rooms, and so takes
-/// nothing from the others.
+/// nothing from the others. But its rooms can still grow, so a saturated one stops all new calls.
 fn spare_load(loads: &[f64], max_load: f64) -> Option<f64> {
+    if loads.iter().any(|load| *load >= max_load.max(SATURATED)) {
+        return Some(0.0);
+    }
     loads
         .iter()
         .map(|load| (max_load - load).max(0.0))
@@ -133,9 +138,14 @@ mod tests {
 
     #[test]
     fn full_thread_leaves_the_others_their_room() {
-        assert_eq!(spare_load(&[1.0, 0.5, 0.25], 0.75), Some(0.75));
-        assert_eq!(spare_load(&[1.0, 0.75], 0.75), Some(0.0));
+        assert_eq!(spare_load(&[0.8, 0.5, 0.25], 0.75), Some(0.75));
+        assert_eq!(spare_load(&[0.8, 0.75], 0.75), Some(0.0));
         assert_eq!(spare_load(&[], 0.75), None);
+    }
+
+    #[test]
+    fn saturated_thread_stops_all_calls() {
+        assert_eq!(spare_load(&[0.95, 0.0], 0.75), Some(0.0));
     }
 
     #[test]
