@@ -147,6 +147,13 @@ impl Named {
     ) -> Result<String, CliError> {
         match self.find(connection, text) {
             Ok(Found::Id(id)) => Ok(id),
+            // Otherwise the user would only read that no key has this id, and believe that it is gone.
+            Err(CliError::Client(ClientError::Refused { code, message, .. }))
+                if code == "unimplemented" =>
+            {
+                Style::Warn.report("warning", format!("{message}, so it is taken as an id"));
+                Ok(text.clone())
+            }
             // The request itself may succeed, and a failed look-up must not keep a leaked key from being revoked.
             Ok(Found::Nothing(_)) | Err(CliError::Client(_)) => Ok(text.clone()),
             Err(ambiguous) => Err(ambiguous),
@@ -221,6 +228,9 @@ impl Named {
         let found = match Client::new(connection)?.call(&methods::RESOLVE_NAME, &request) {
             // A node of release 0.4.0 resolves no names, but ids from `tandem apply` must still work there.
             Err(ClientError::Refused { code, .. }) if code == "bad_route" => {
+                if text == ACCOUNTS_TRUNK {
+                    return Ok(Found::Nothing(Vec::new()));
+                }
                 return has_been_id(connection, "", text)?
                     .then(|| Found::Id(text.to_owned()))
                     .ok_or_else(|| unresolvable(text));
