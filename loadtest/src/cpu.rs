@@ -4,9 +4,9 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// The most connections that a node has to its two files of SQLite at once. SQLite keeps the descriptor of a closed connection for
-/// the next one, because closing it would drop the locks of the whole process. So their number rises to this, and no further.
-const DATABASE_DESCRIPTORS: usize = 9;
+/// A node has at most nine connections to its two files of SQLite at once, each with the file and its write-ahead log. Idle ones
+/// stay open, and SQLite keeps the descriptor of a closed one for the next. So their number rises to this, and no further.
+const DATABASE_DESCRIPTORS: usize = 18;
 
 /// Reads the processor time of a process, thread by thread.
 ///
@@ -93,7 +93,7 @@ impl Meter {
             let target = fs::read_link(entry.path()).unwrap_or_default();
             target
                 .extension()
-                .is_some_and(|extension| extension == "db")
+                .is_some_and(|extension| extension == "db" || extension == "db-wal")
         };
         let all: Vec<_> = fs::read_dir(self.path("fd"))?.flatten().collect();
         let databases = all.iter().filter(|entry| is_database(entry)).count();

@@ -182,9 +182,12 @@ fn sipp_calls_release_all_resources() {
     let rule =
         json!({"dispatch_rule": {"rule": {"dispatchRuleIndividual": {"roomPrefix": "call-"}}}});
     node.sip_api("CreateSIPDispatchRule", &rule);
+    // Reading connections to the database stay open.
     let descriptors = || {
         std::fs::read_dir(format!("/proc/{}/fd", node.pid()))
             .expect("Linux")
+            .filter_map(|entry| std::fs::read_link(entry.ok()?.path()).ok())
+            .filter(|target| !target.to_string_lossy().contains("calls.db"))
             .count()
     };
     let before = descriptors();

@@ -17,7 +17,7 @@ use crate::support::{Node, send_request, write_node_config};
 use crate::toll_fraud::bearer;
 
 /// The beginnings of the names of methods that change nothing.
-const READS: [&str; 8] = [
+const READS: [&str; 9] = [
     "Diagnose",
     "List",
     "Get",
@@ -25,6 +25,7 @@ const READS: [&str; 8] = [
     "Export",
     "Diff",
     "Trace",
+    "Resolve",
     "ClusterStatus",
 ];
 
