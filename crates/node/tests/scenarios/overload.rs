@@ -91,7 +91,8 @@ fn late_invites_get_503_and_calls_go_on() {
 #[test]
 fn call_that_is_ended_for_room_blames_the_node() {
     let data = tempfile::tempdir().expect("a folder");
-    reserve_rtp_ports(data.path(), 600);
+    // A source may have twice as many calls without an ACK as the node has free.
+    reserve_rtp_ports(data.path(), 800);
     let node = node(data.path(), "");
     let trunk = json!({"trunk": {"name": "in", "allowed_addresses": ["127.0.0.1"]}});
     node.sip_api("CreateSIPInboundTrunk", &trunk);
