@@ -50,7 +50,7 @@ without_conversion! {
     FindCallRequest RelayReply
     StoreWebhooksRequest StoreWebhooksReply ReleaseWebhooksRequest ReleaseWebhooksReply
 
-    CopyRecordsRequest CopyRecordsReply KnownCalls RecordKey RecordEntry RecordWriter StoredTrace StoredPeak
+    CopyRecordsRequest CopyRecordsReply RecordingPart KnownCalls RecordKey RecordEntry RecordWriter StoredTrace StoredPeak
     StoredRecording StoredStats StoredStatsRow CopiedStatsRequest StatsRequest StatsReply StatsRow
     FeedChangesRequest FeedChangesReply FeedListing FeedChange FeedVersionsReply FeedVersion
     RecordAuditRequest RecordAuditReply CopyAuditRequest CopyAuditReply

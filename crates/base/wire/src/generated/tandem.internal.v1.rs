@@ -2758,6 +2758,18 @@ pub struct CopyRecordsReply {
     #[prost(uint64, tag = "1")]
     pub database: u64,
 }
+/// The first part has only `database` and `json`. The others have the file as it is stored, in their order.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingPart {
+    /// The sender's database.
+    #[prost(uint64, tag = "1")]
+    pub database: u64,
+    /// The entry of the index, in the recorder's own form.
+    #[prost(string, tag = "2")]
+    pub json: ::prost::alloc::string::String,
+    #[prost(bytes = "bytes", tag = "3")]
+    pub data: ::prost::bytes::Bytes,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct KnownCalls {
     #[prost(message, repeated, tag = "1")]
@@ -3607,6 +3619,55 @@ pub mod records_client {
                 .insert(GrpcMethod::new("tandem.internal.v1.Records", "Copy"));
             self.inner.unary(req, path, codec).await
         }
+        /// Keeps a copy of a finished recording. Answers when it is on disk, or at once if the node has it already.
+        pub async fn copy_recording(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::RecordingPart>,
+        ) -> std::result::Result<
+            tonic::Response<super::CopyRecordsReply>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/CopyRecording",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.internal.v1.Records", "CopyRecording"));
+            self.inner.client_streaming(req, path, codec).await
+        }
+        /// Deletes this node's copies of recordings that the sender has deleted. Returns the ids of those that it still has.
+        pub async fn delete_recordings(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RecordingIds>,
+        ) -> std::result::Result<tonic::Response<super::RecordingIds>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.internal.v1.Records/DeleteRecordings",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("tandem.internal.v1.Records", "DeleteRecordings"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
         /// Says which of some calls are live at this node, or have a record there.
         pub async fn known(
             &mut self,
@@ -3745,6 +3806,19 @@ pub mod records_server {
             tonic::Response<super::CopyRecordsReply>,
             tonic::Status,
         >> + Send;
+        /// Keeps a copy of a finished recording. Answers when it is on disk, or at once if the node has it already.
+        fn copy_recording(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::RecordingPart>>,
+        ) -> impl Future<Output = std::result::Result<
+            tonic::Response<super::CopyRecordsReply>,
+            tonic::Status,
+        >> + Send;
+        /// Deletes this node's copies of recordings that the sender has deleted. Returns the ids of those that it still has.
+        fn delete_recordings(
+            &self,
+            request: tonic::Request<super::RecordingIds>,
+        ) -> impl Future<Output = std::result::Result<tonic::Response<super::RecordingIds>, tonic::Status>> + Send;
         /// Says which of some calls are live at this node, or have a record there.
         fn known(
             &self,
@@ -3883,6 +3957,96 @@ pub mod records_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CopySvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Records/CopyRecording" => {
+                    #[allow(non_camel_case_types)]
+                    struct CopyRecordingSvc<T: Records>(pub Arc<T>);
+                    impl<
+                        T: Records,
+                    > tonic::server::ClientStreamingService<super::RecordingPart>
+                    for CopyRecordingSvc<T> {
+                        type Response = super::CopyRecordsReply;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                tonic::Streaming<super::RecordingPart>,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::copy_recording(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CopyRecordingSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.client_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/tandem.internal.v1.Records/DeleteRecordings" => {
+                    #[allow(non_camel_case_types)]
+                    struct DeleteRecordingsSvc<T: Records>(pub Arc<T>);
+                    impl<T: Records> tonic::server::UnaryService<super::RecordingIds>
+                    for DeleteRecordingsSvc<T> {
+                        type Response = super::RecordingIds;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RecordingIds>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Records>::delete_recordings(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DeleteRecordingsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -13007,6 +13171,9 @@ pub struct ReplicaReport {
     /// When a voter noticed that the database is no longer a member's; 0 while it is.
     #[prost(uint64, tag = "6")]
     pub left_unix_nanos: u64,
+    /// The databases whose nodes may have the only other copy of some recordings.
+    #[prost(uint64, repeated, tag = "7")]
+    pub recording_replicas: ::prost::alloc::vec::Vec<u64>,
 }
 /// Generated client implementations.
 pub mod outboxes_client {

@@ -54,6 +54,20 @@ impl records_server::Records for RecordsService {
         }))
     }
 
+    async fn copy_recording(
+        &self,
+        _: Request<tonic::Streaming<wire::RecordingPart>>,
+    ) -> Result<Response<wire::CopyRecordsReply>, Status> {
+        Err(Status::unavailable("this node takes no recordings yet"))
+    }
+
+    async fn delete_recordings(
+        &self,
+        request: Request<wire::RecordingIds>,
+    ) -> Result<Response<wire::RecordingIds>, Status> {
+        Ok(Response::new(request.into_inner()))
+    }
+
     async fn known(
         &self,
         request: Request<wire::KnownCalls>,
