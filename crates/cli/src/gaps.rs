@@ -60,9 +60,9 @@ impl Gaps {
         ))
     }
 
-    /// Whether data is missing. A single node that has not answered leaves no gap, because another one has its copies.
+    /// Whether data is missing. The answer names an absent node as a problem unless the others have all its records.
     fn lacks_data(&self) -> bool {
-        !self.problems.is_empty() || self.unreachable_nodes > 1
+        !self.problems.is_empty()
     }
 }
 

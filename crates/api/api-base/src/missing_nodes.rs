@@ -22,6 +22,12 @@ impl MissingNodes {
         self.locked().extend(nodes);
     }
 
+    /// Their ids.
+    #[must_use]
+    pub fn ids(&self) -> BTreeSet<u64> {
+        self.locked().clone()
+    }
+
     /// Their number, for the field `unreachable_nodes`.
     #[must_use]
     pub fn count(&self) -> u32 {

@@ -9,7 +9,7 @@ use tandem_api_base::Handles;
 use tandem_api_base::time::rfc3339;
 use tandem_call_store::{CallStore, Gap, GapCause, RecordPeers};
 use tandem_model::Timestamp;
-use tandem_replicas::ReplicaTracker;
+use tandem_replicas::{Content, ReplicaTracker};
 
 use crate::records::postgres_loss;
 
@@ -17,6 +17,7 @@ const NO_VOTER: &str =
     "no voter has said whether call records are lost: send the request to a voter";
 
 /// The losses of a period.
+#[derive(Default)]
 pub(crate) struct Losses {
     /// A sentence for each loss, which is the same at every node.
     pub(crate) causes: BTreeSet<String>,
@@ -48,10 +49,20 @@ impl LossFinder {
         }
     }
 
+    /// Why an answer without these nodes lacks call records.
+    pub(crate) async fn gaps(&self, absent: &BTreeSet<u64>) -> Vec<String> {
+        self.replica_tracker
+            .gaps(Content::CallRecords, absent)
+            .await
+    }
+
     /// The losses that may include calls which began in this period.
     pub(crate) async fn find(&self, period: Range<Timestamp>) -> Losses {
         let start = Duration::from_nanos(period.start.unix_nanos);
-        let lost_nodes = self.replica_tracker.fetch_lost_records(period.start).await;
+        let lost_nodes = self
+            .replica_tracker
+            .fetch_losses(Content::CallRecords, period.start)
+            .await;
         let mut found = self.records.gaps_since(start.as_secs()).await;
         if lost_nodes.is_none() {
             found.problems.push(NO_VOTER.to_owned());

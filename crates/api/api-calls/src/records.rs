@@ -17,7 +17,7 @@ use tandem_call_store::{
 };
 use tandem_control_plane::ControlPlane;
 use tandem_model::{CallId, ProjectScope, Timestamp};
-use tandem_replicas::ReplicaTracker;
+use tandem_replicas::{Content, ReplicaTracker};
 use tandem_sip_trace::{Capture, Captured};
 use tandem_wire::internal::RecordKey;
 
@@ -283,6 +283,13 @@ impl Records {
             .map(|key| key.call_id)
             .collect();
         calls.retain(|call| !elsewhere.contains(call.record.id.as_str()));
+    }
+
+    /// Why an answer lacks call records, given the nodes that its request has not reached so far.
+    pub async fn gaps(&self, context: &Context) -> Vec<String> {
+        self.replica_tracker
+            .gaps(Content::CallRecords, &context.missing_nodes.ids())
+            .await
     }
 
     /// Why records since a time are missing for good.

@@ -30,7 +30,7 @@ use tandem_api_calls::{CallFinder, CallRecordings, EgressService};
 use tandem_api_livekit::LiveKitMethods;
 use tandem_api_twilio::{Twilio, TwilioMethods};
 use tandem_api_videosdk::{VideoSdk, VideoSdkKeys, VideoSdkMethods};
-use tandem_call_store::CallStore;
+use tandem_call_store::{CallStore, RecordsBackup};
 use tandem_oidc::Provider;
 use tandem_signalling::{Agents, DispatchService, Signalling};
 use tandem_sip_proto::OwnPort;
@@ -172,6 +172,7 @@ pub fn serve(
         Box::new(ClusterMethods::new(&handles, diagnosis.clone())),
         Box::new(AuditMethods::new(handles.audit.clone())),
     ];
+    let records_backup = RecordsBackup::new(records.clone(), Arc::clone(&handles.replica_tracker));
     let shared = SharedServices {
         egress: egress.clone(),
         agents,
@@ -202,6 +203,7 @@ pub fn serve(
         audit: handles.audit.clone(),
         dispatcher: Arc::clone(&dispatcher),
         egress: egress.clone(),
+        records_backup,
         videosdk: VideoSdk::new(config.videosdk_keys.clone()),
         twilio: Twilio::new(config.keys.clone()),
         watchers: Watchers::new(&handles, options.watch, stopping.clone()),

@@ -396,6 +396,11 @@ impl Client {
         Ok((status, answer.to_bytes()))
     }
 
+    /// The warnings of the last response.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        lock(&self.warnings).clone()
+    }
+
     /// Leaves out those of the previous response, which a command that polls or reads pages would repeat.
     fn report_warnings(&self, headers: &http::HeaderMap) {
         let values = headers.get_all("tandem-warning").iter();

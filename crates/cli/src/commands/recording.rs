@@ -1,5 +1,6 @@
 //! Recordings of calls and rooms.
 
+use std::cell::RefCell;
 use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -18,6 +19,9 @@ use crate::output::{Output, show};
 use crate::progress::Progress;
 use crate::view::View;
 use crate::{CliError, private_files};
+
+/// The beginning of a warning that names a gap in the list. LiveKit's message has no field for that.
+const MISSING_RECORDINGS: &str = "partial answer: recordings are missing: ";
 
 const COLUMNS: &[Column<Received<EgressInfo>>] = &[
     ("ID", |info| Cell::text(&info.egress_id)),
@@ -45,6 +49,9 @@ pub enum RecordingCommand {
         /// Only recordings that started before the one with this id
         #[arg(long, value_name = "ID")]
         before: Option<String>,
+        /// Only warn if recordings are missing from the list, in place of exit code 4
+        #[arg(long)]
+        allow_incomplete: bool,
         /// Connection and output options.
         #[command(flatten)]
         view: View,
@@ -100,6 +107,7 @@ impl RecordingCommand {
                 room,
                 active,
                 before,
+                allow_incomplete,
                 view,
             } => {
                 let request = ListEgressRequest {
@@ -110,9 +118,7 @@ impl RecordingCommand {
                     }),
                     ..ListEgressRequest::default()
                 };
-                view.show(&methods::LIST_EGRESS, &request, out, |output, list| {
-                    render(output, &field!(list.items).into_items())
-                })
+                list(view, &request, *allow_incomplete, out)
             }
             Self::Start { room, file, common } => {
                 let request = RoomCompositeEgressRequest {
@@ -157,6 +163,37 @@ impl RecordingCommand {
             }
         }
     }
+}
+
+fn list(
+    view: &View,
+    request: &ListEgressRequest,
+    allows_incomplete: bool,
+    out: &mut dyn Write,
+) -> Result<(), CliError> {
+    let warnings = RefCell::default();
+    let fetch = || {
+        let client = view.client()?;
+        let list = client.call(&methods::LIST_EGRESS, request)?;
+        warnings.replace(client.warnings());
+        Ok(list)
+    };
+    view.show_with(fetch, out, |output, list| {
+        render(output, &field!(list.items).into_items())
+    })?;
+    let warnings: Vec<String> = warnings.take();
+    let gaps: Vec<_> = warnings
+        .iter()
+        .filter_map(|text| text.strip_prefix(MISSING_RECORDINGS))
+        .collect();
+    // The client has printed the warnings.
+    if gaps.is_empty() || allows_incomplete {
+        return Ok(());
+    }
+    Err(CliError::incomplete(
+        format!("the list is incomplete: {}", gaps.join("; ")),
+        "remove the cause, or accept the result with --allow-incomplete",
+    ))
 }
 
 /// Sends a request, and shows the recording as it is afterwards.

@@ -211,6 +211,7 @@ fn erasure() {
             "erased call SCL_2",
             "erased recording EG_1",
             "Erased the records and traces of 2 calls, and 1 recording.",
+            "Earlier backups still hold this caller: take a new backup, and delete those.",
             "Not erased: 1 live call. Run the command again after the end.",
         ]
     );
@@ -220,7 +221,7 @@ fn erasure() {
     assert_eq!(partial.printed, ran.printed);
     assert!(
         partial
-            .failure()
+            .gap()
             .contains("repeat `tandem call erase --number +4930222`")
     );
 }
@@ -310,9 +311,9 @@ fn missing_data_fails_unless_it_is_allowed() {
         let allowed = Ran::with(&format!("{line} --allow-incomplete"), &answers);
         assert_eq!(allowed.lines(), Vec::from_iter(ran.printed.lines()));
     }
-    // Each record has two copies.
-    let two_away = Ran::with("stats", &[json!({"unreachable_nodes": 2})]);
-    assert!(two_away.gap().contains("2 of the nodes did not answer"));
+    // The node names those whose records are missing.
+    let covered = Ran::with("stats", &[json!({"unreachable_nodes": 2})]);
+    assert!(covered.outcome.is_ok());
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Keeps one promise for all data that a node stores outside the log: it has a copy at a second node, it is handed on when
 //! the node leaves, and its last copy is not removed by accident.
 //!
-//! Call records, webhook events and audit entries each implement [`ReplicatedData`], and choose their replica among the
+//! Call records, recordings, webhook events and audit entries each implement [`ReplicatedData`], and choose their replica among the
 //! [`Candidates`]. [`ReplicaTracker`] tells the Raft voters where the copies are; read it first.
 
 mod candidates;
@@ -22,6 +22,8 @@ pub use tracker::{LastCopy, ReplicaTracker};
 pub enum Content {
     /// With their traces, their statistics and the index of recordings.
     CallRecords,
+    /// Finished files that are not in a bucket.
+    Recordings,
     /// Those that are not delivered yet.
     WebhookEvents,
     /// Those that the log does not have yet.
@@ -34,6 +36,7 @@ impl Content {
     pub fn name(self) -> &'static str {
         match self {
             Self::CallRecords => "call records",
+            Self::Recordings => "recordings",
             Self::WebhookEvents => "webhook events",
             Self::AuditEntries => "audit entries",
         }

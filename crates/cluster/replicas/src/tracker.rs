@@ -22,7 +22,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use crate::reports::Reports;
-use crate::{Availability, Candidates, ReplicatedData};
+use crate::{Availability, Candidates, Content, ReplicatedData};
 
 /// How often a node looks whether its report has changed. Nothing is sent unless it has.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);
@@ -165,24 +165,60 @@ impl ReplicaTracker {
     /// Why call records since a time may be missing from every answer, in sentences for the operator. Only voters know.
     #[must_use]
     pub fn lost_records(&self, since: Timestamp) -> Vec<String> {
-        describe_losses(&self.current_reports(), since)
+        describe_losses(&self.current_reports(), Content::CallRecords, since)
     }
 
-    /// Like [`Self::lost_records`], but any other node asks a voter. `None` if no voter answers.
-    pub async fn fetch_lost_records(&self, since: Timestamp) -> Option<Vec<String>> {
+    /// Like [`Self::lost_records`] for any content, and any other node asks a voter. `None` if no voter answers.
+    pub async fn fetch_losses(&self, content: Content, since: Timestamp) -> Option<Vec<String>> {
+        let reports = self.reports_of_voter(&BTreeSet::new()).await?;
+        Some(describe_losses(&reports, content, since))
+    }
+
+    /// Why an answer without the `absent` members is incomplete, in sentences for the operator. An absent member is a gap
+    /// unless the others have all of its content. Every answer that is gathered from all nodes is judged here.
+    pub async fn gaps(&self, content: Content, absent: &BTreeSet<NodeId>) -> Vec<String> {
+        if absent.is_empty() {
+            return Vec::new();
+        }
+        let reports = self.reports_of_voter(absent).await.unwrap_or_default();
+        let name = content.name();
+        reports
+            .gaps(content, absent)
+            .into_iter()
+            .map(|node| format!("node {node} has not answered, and may have the only copy of some {name}: start it"))
+            .collect()
+    }
+
+    /// Whether this node has content that no other node has.
+    #[must_use]
+    pub fn has_last_copies(&self, content: Content) -> bool {
+        let all_data = lock(&self.data).clone();
+        all_data
+            .iter()
+            .any(|data| data.content() == content && data.has_last_copies())
+    }
+
+    /// Whether this node is the only member.
+    #[must_use]
+    pub fn is_alone(&self) -> bool {
+        Candidates::of(&self.nodes).is_empty()
+    }
+
+    /// The reports of all nodes. `None` if this node is no voter, and none answers. The `absent` are not asked.
+    async fn reports_of_voter(&self, absent: &BTreeSet<NodeId>) -> Option<Reports> {
         let plane = self.nodes.plane();
         let voters = plane.voters();
         if plane.cluster().is_none() || voters.contains_key(&plane.node_id()) {
-            return Some(self.lost_records(since));
+            return Some(self.current_reports());
         }
         let running: Vec<_> = Candidates::of(&self.nodes)
             .running()
             .map(|member| member.node)
-            .filter(|node| voters.contains_key(node))
+            .filter(|node| voters.contains_key(node) && !absent.contains(node))
             .collect();
         for voter in running {
             if let Some(reports) = self.fetch_reports(voter).await {
-                return Some(describe_losses(&reports, since));
+                return Some(reports);
             }
         }
         None
@@ -265,14 +301,21 @@ impl ReplicaTracker {
     /// Updates this node's report from its data, and returns it. Its time changes only with its content.
     fn own_report(&self) -> ReplicaReport {
         let all_data = lock(&self.data).clone();
-        let replicas: BTreeSet<u64> = all_data.iter().flat_map(|data| data.replicas()).collect();
+        let replicas_of = |content| -> Vec<u64> {
+            all_data
+                .iter()
+                .filter(|data| data.content() == content)
+                .flat_map(|data| data.replicas())
+                .collect()
+        };
         let last_copies = all_data
             .iter()
             .filter(|data| data.has_last_copies())
             .map(|data| data.content().name().to_owned());
         let mut own = lock(&self.own);
         let current = ReplicaReport {
-            replicas: replicas.into_iter().collect(),
+            replicas: replicas_of(Content::CallRecords),
+            recording_replicas: replicas_of(Content::Recordings),
             last_copies: last_copies.collect(),
             ..own.clone()
         };
@@ -357,11 +400,17 @@ impl ReplicaTracker {
     }
 }
 
-fn describe_losses(reports: &Reports, since: Timestamp) -> Vec<String> {
+fn describe_losses(reports: &Reports, content: Content, since: Timestamp) -> Vec<String> {
+    let name = content.name();
+    let remedy = if content == Content::CallRecords {
+        ": ask for a later period"
+    } else {
+        ""
+    };
     reports
-        .lost_records(since)
+        .losses(content, since)
         .into_iter()
-        .map(|node| format!("node {node} has left the cluster or lost its disk with the last copy of some call records: ask for a later period"))
+        .map(|node| format!("node {node} has left the cluster or lost its disk with the last copy of some {name}{remedy}"))
         .collect()
 }
 

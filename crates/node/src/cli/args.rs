@@ -45,6 +45,9 @@ pub struct BackupArgs {
     /// Read this node's data directory in place of asking a node; needs no voter and no API key
     #[arg(long, value_name = "DIR")]
     pub data_dir: Option<PathBuf>,
+    /// Leave out the call records; by default, a backup has them if only this node does
+    #[arg(long)]
+    pub no_records: bool,
     /// Connection to any node of the cluster, and output options.
     #[command(flatten)]
     pub common: Common,

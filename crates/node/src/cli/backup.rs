@@ -6,7 +6,7 @@ use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::Path;
 
 use serde_json::{Value, json};
-use tandem_call_store::GapFiles;
+use tandem_call_store::RecordsBackup;
 use tandem_cli::{CliError, Client, Progress, Terminal, record, show};
 use tandem_consensus::save_journal;
 use tandem_control_plane::{Summary, restore};
@@ -118,13 +118,17 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     })
     .map_err(|error| file_error(&config.storage.recording_index(), &error))?;
     let records = config.records.resolved_dir(&config.storage);
-    GapFiles::in_dir(&records)
-        .note_restore()
-        .map_err(|error| file_error(&records, &error))?;
+    let records_left_out = Progress::during("restoring call records", || {
+        backup.restore_records(&records, &config.node.region)
+    })
+    .map_err(|error| file_error(&records, &error))?;
     private_data::protect(&config).map_err(|error| file_error(&config.storage.dir, &error))?;
     let mut shown = summary_json(&backup, &summary);
     if left_out > 0 {
         shown["recordings_left_out"] = left_out.into();
+    }
+    if records_left_out > 0 {
+        shown["call_records_left_out"] = records_left_out.into();
     }
     show(&args.output, &shown, out, record)?;
     // The remarks below are for people, and would break JSON or YAML.
@@ -133,6 +137,13 @@ pub(super) fn run_restore(args: &RestoreArgs, out: &mut dyn Write) -> Result<(),
     }
     for remark in remarks(&config, &summary, had_vault_key, left_out) {
         writeln!(out, "{remark}")?;
+    }
+    if records_left_out > 0 {
+        writeln!(
+            out,
+            "{records_left_out} call records are bound to other regions than {:?}, and were left out: to keep them, restore with --region",
+            config.node.region
+        )?;
     }
     writeln!(out, "next: tandem serve {}", node_options(args))?;
     Ok(())
@@ -240,23 +251,36 @@ fn fetch(args: &BackupArgs, partial: &Path) -> Result<Value, CliError> {
     file.set_permissions(Permissions::from_mode(0o600))
         .map_err(|error| file_error(partial, &error))?;
     if let Some(dir) = &args.data_dir {
-        read_disk(dir, &mut file).map_err(|error| file_error(dir, &error))?;
+        read_disk(dir, !args.no_records, &mut file).map_err(|error| file_error(dir, &error))?;
     } else {
-        Client::new(&args.common.connection)?.download("/v1/backup", &mut file)?;
+        let path = if args.no_records {
+            "/v1/backup?records=false"
+        } else {
+            "/v1/backup"
+        };
+        Client::new(&args.common.connection)?.download(path, &mut file)?;
     }
     file.sync_all()
         .map_err(|error| file_error(partial, &error))?;
     verify(partial).map_err(|error| file_error(partial, &error))
 }
 
-/// Writes a backup of the journal in a data directory. It has no index of recordings.
-fn read_disk(dir: &Path, backup: &mut File) -> io::Result<()> {
+/// Writes a backup of the call records and the journal in a data directory. It has no index of recordings.
+fn read_disk(dir: &Path, has_records: bool, backup: &mut File) -> io::Result<()> {
     private_data::restrict_new_files();
     let mut config = Config::default();
     dir.clone_into(&mut config.storage.dir);
     let cluster = NodeFiles::new(dir)
         .cluster_name()
         .map_err(io::Error::other)?;
+    if has_records {
+        let records = config.records.resolved_dir(&config.storage);
+        RecordsBackup::write_from_dir(&records, backup).map_err(|error| {
+            io::Error::other(format!(
+                "the call records cannot be read: {error}; --no-records leaves them out"
+            ))
+        })?;
+    }
     // Opening a journal cuts off an incomplete write, and the node may still be running. So a copy is opened.
     let copy = tempfile::tempdir()?;
     let journal = copy.path().join("journal");
@@ -269,7 +293,7 @@ fn read_disk(dir: &Path, backup: &mut File) -> io::Result<()> {
     io::copy(&mut File::open(saved.file)?, backup).map(drop)
 }
 
-/// Verifies both parts of a backup, and returns its summary.
+/// Verifies all parts of a backup, and returns its summary.
 fn verify(file: &Path) -> io::Result<Value> {
     let backup = BackupFile::open(file)?;
     Ok(summary_json(&backup, &backup.verify_log()?))
@@ -287,6 +311,7 @@ fn summary_json(backup: &BackupFile, summary: &Summary) -> Value {
         "vault_key_id": summary.vault_key.map(|key| key.to_string()),
         "revision": summary.revision.0,
         "envelopes": summary.envelopes(),
+        "call_records": backup.call_records(),
         "recordings": backup.recordings(),
         "bytes": backup.bytes(),
     });

@@ -46,6 +46,11 @@ impl Outputs {
             stores.records.store().clone(),
             &recorder_tasks,
         );
+        if plane.cluster().is_some() {
+            let files = recorder.files(stores.records.store().region());
+            let recordings = stores.records.copy_recordings(files).await;
+            stores.replica_tracker.add(recordings);
+        }
         Ok(Self {
             notifier,
             webhook_replication,

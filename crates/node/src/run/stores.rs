@@ -9,6 +9,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use tandem_call_store::{Records, StoreConfig};
 use tandem_node::config::Config;
+use tandem_recorder::delete_copied;
 use tandem_replicas::ReplicaTracker;
 use tandem_sip_trace::Capture;
 use tandem_tasks::TaskGroup;
@@ -33,6 +34,7 @@ impl Stores {
             .context("records.postgres_url")?;
         let files = StoreFiles {
             records: settings.clone(),
+            recording_index: config.storage.recording_index(),
             webhook_journal: config.webhook_journal(),
         };
         let retention = settings.retention.stats();
@@ -82,9 +84,10 @@ impl Stores {
     }
 }
 
-/// The files with call records and webhook events.
+/// The files with call records, recordings and webhook events.
 pub(super) struct StoreFiles {
     records: StoreConfig,
+    recording_index: PathBuf,
     webhook_journal: PathBuf,
 }
 
@@ -94,6 +97,7 @@ impl StoreFiles {
         let deleted = self
             .records
             .delete_files()
+            .and_then(|()| delete_copied(&self.recording_index))
             .and_then(|()| fs::remove_file(&self.webhook_journal));
         if let Err(error) = deleted
             && error.kind() != ErrorKind::NotFound

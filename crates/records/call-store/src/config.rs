@@ -45,10 +45,16 @@ impl StoreConfig {
     /// # Errors
     /// A file cannot be deleted.
     pub fn delete_files(&self) -> io::Result<()> {
-        ["replicas.json", "outbox.db", "replay.db", "calls.db"]
-            .into_iter()
-            .chain(SPOOL_FILES)
-            .try_for_each(|name| remove_file(&self.dir.join(name)))
+        [
+            "replicas.json",
+            "recording-replicas.json",
+            "outbox.db",
+            "replay.db",
+            "calls.db",
+        ]
+        .into_iter()
+        .chain(SPOOL_FILES)
+        .try_for_each(|name| remove_file(&self.dir.join(name)))
     }
 }
 

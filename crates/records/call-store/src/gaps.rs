@@ -100,25 +100,21 @@ fn parse_time(text: &str) -> Option<Timestamp> {
 
 /// The gaps that are not in the outbox yet.
 #[derive(Clone)]
-pub struct GapFiles {
+pub(crate) struct GapFiles {
     dir: PathBuf,
 }
 
 impl GapFiles {
     /// `dir` is the folder of the node's records. It need not exist.
-    #[must_use]
-    pub fn in_dir(dir: &Path) -> Self {
+    pub(crate) fn in_dir(dir: &Path) -> Self {
         Self {
             dir: dir.to_owned(),
         }
     }
 
-    /// Notes that the node starts without the records of its cluster's earlier calls.
-    ///
-    /// # Errors
-    /// If the file cannot be created.
-    pub fn note_restore(&self) -> io::Result<()> {
-        self.create(GapCause::Restored, EPOCH)
+    /// Notes that the node starts without the records of its cluster's calls that began at `since` or later.
+    pub(crate) fn note_restore(&self, since: Timestamp) -> io::Result<()> {
+        self.create(GapCause::Restored, since)
     }
 
     /// Notes that calls which began at `since` or later may be missing. A failure is only logged, because calls go on.

@@ -5,6 +5,7 @@
 //! first, and [`Records`] for the store of a running node.
 
 mod applier;
+mod backup;
 mod codec;
 mod config;
 mod copies;
@@ -35,18 +36,21 @@ mod trace_budget;
 mod waiting_traces;
 mod writer;
 
+pub use backup::{RecordsBackup, count_backed_up_records, restore_records};
 pub use codec::details as stored_details;
 pub use config::{PostgresConfig, Retention, StoreConfig};
 pub use copies::{Copies, Uncopied};
 pub use database::{AbandonedCall, CallName, Search, SearchPage, StoredCall, Table};
 pub use error::StoreError;
 pub use feed::{FeedCursor, FeedItem, FeedPage, MAX_FEED_PAGE};
-pub use gaps::{Gap, GapCause, GapFiles};
+pub use gaps::{Gap, GapCause};
 pub use owner::{StoreNode, StoreOwner};
 pub use period::{InvalidPeriod, Period};
 pub use reader::Reader;
 pub use recordings::{IndexedRecording, RecordingIndex, RecordingSearch};
-pub use replication::{CallFeed, ClusterStats, RecordPeers, Records, RecordsService};
+pub use replication::{
+    CallFeed, ClusterStats, RecordPeers, RecordingFile, RecordingFiles, Records, RecordsService,
+};
 pub use stats::{Dimension, Stats, Sums};
 pub use store::{CallStore, Scope};
 

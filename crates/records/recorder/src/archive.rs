@@ -24,6 +24,7 @@ use crate::batcher::Batcher;
 use crate::bucket::OpenBucket;
 use crate::budget::{LimitsOf, RecordingBudget};
 use crate::cipher::{Cipher, PREAMBLE, RecordingKeys, decrypt, encrypt};
+use crate::copy_queue::CopyQueue;
 use crate::error::blocking;
 use crate::folders::Folders;
 use crate::http_client::{Transport, new_client};
@@ -53,6 +54,7 @@ pub(crate) struct Archive {
     pub(crate) config: RecorderConfig,
     pub(crate) keys: RecordingKeys,
     pub(crate) publisher: Publisher,
+    pub(crate) copies: CopyQueue,
     pub(crate) budget: Arc<RecordingBudget>,
     pub(crate) writes: Batcher,
     /// Apart from `writes`, so that a slow sync keeps no audio in this process.
@@ -89,6 +91,7 @@ impl Archive {
         Self {
             publisher: Publisher::new(Arc::clone(&index), shared),
             budget: Arc::new(RecordingBudget::new(config.dir.clone(), limits_of)),
+            copies: CopyQueue::new(&config.index_dir),
             writes: Batcher::default(),
             syncs: Batcher::default(),
             folders: Arc::new(Folders::new(config.dir.clone())),
@@ -135,6 +138,7 @@ impl Archive {
         })
         .await;
         self.publisher.note_change(recording.id);
+        self.copies.add_if_finished(recording).await;
         self.events.recording_event(event, recording).await;
         // The entry is closed only after the report. If the node stops in between, the next start reports the end
         // again.
@@ -352,6 +356,7 @@ impl Archive {
         self: &Arc<Self>,
         id: RecordingId,
     ) -> Result<Recording, RecordingError> {
+        let _lock = self.copies.lock(id).await;
         let _claim = self.claim(id).ok_or(RecordingError::InProgress)?;
         let recording = self.get(id).await?;
         self.delete_file(&recording)
@@ -361,9 +366,20 @@ impl Archive {
         self.budget.release(recording.project(), id);
         self.clean_up(recording.project(), recording.location.clone())
             .await;
-        self.publisher.note_change(id);
+        // The expiry of a copy must not delete the original, whose node may have a longer retention.
+        if !recording.is_copy() {
+            self.pass_deletion_on(&recording);
+        }
         tracing::debug!(recording = %id, "a recording was deleted");
         Ok(recording)
+    }
+
+    /// Queues the deletion of a recording for the index of all nodes, and for its other copy.
+    pub(crate) fn pass_deletion_on(&self, recording: &Recording) {
+        self.publisher.note_change(recording.id);
+        if let Some(replica) = recording.replication.replica {
+            self.copies.add_deletion(replica.node, recording.id);
+        }
     }
 
     /// Gives a project the space of a local file that has been removed.

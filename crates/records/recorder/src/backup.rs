@@ -1,4 +1,4 @@
-//! The index of recordings in a backup. It precedes the backup of the log, whose own format is 1 or 3.
+//! The index of recordings in a backup. It follows the call records, and precedes the backup of the log, whose own format is 1 or 3.
 //!
 //! ```text
 //! "TNDMBACK"  2 (u32, little-endian)

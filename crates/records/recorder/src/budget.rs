@@ -114,7 +114,8 @@ impl RecordingBudget {
 
     /// Counts a recording as it is on the disk now. Blocks.
     pub(crate) fn measure(&self, recording: &Recording) {
-        if recording.project().is_default() {
+        // A copy counts at the node that has made the recording.
+        if recording.project().is_default() || recording.is_copy() {
             return;
         }
         let measured = Footprint {

@@ -268,6 +268,7 @@ mod tests {
             error: None,
             regions: None,
             is_foreign: false,
+            replication: crate::Replication::default(),
         });
         id
     }

@@ -219,6 +219,7 @@ impl Recorder {
             error: None,
             regions: None,
             is_foreign: false,
+            replication: crate::Replication::default(),
         });
         if request.is_continuation {
             saved.send_modify(Recording::make_name_unique);
@@ -376,7 +377,11 @@ impl Recorder {
     /// # Errors
     /// [`RecordingError::Unknown`], [`RecordingError::InProgress`] and [`RecordingError::Storage`].
     pub async fn delete(&self, id: RecordingId) -> Result<Recording, RecordingError> {
-        self.archive.delete(id).await
+        let recording = self.archive.delete(id).await?;
+        if recording.is_copy() {
+            self.archive.pass_deletion_on(&recording);
+        }
+        Ok(recording)
     }
 
     /// Reads a part of an ended recording. `position` is 0 or [`FilePart::next`].
@@ -421,6 +426,12 @@ impl Recorder {
     /// If that index lacks some of this node's recordings.
     pub async fn publish(&self) -> io::Result<()> {
         self.archive.publisher.settle().await
+    }
+
+    /// The files that this node shares with others.
+    #[must_use]
+    pub fn copies(&self) -> crate::Copies {
+        crate::Copies(Arc::clone(&self.archive))
     }
 
     /// The files that other nodes have uploaded.

@@ -7,6 +7,7 @@ use tandem_model::{ProjectId, Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::Subject;
 use tandem_telemetry::instruments;
 
+use crate::replica::Replication;
 use crate::{Bucket, Format, Layout, RecordingId, SampleRate};
 
 /// A request to start a recording.
@@ -78,6 +79,9 @@ pub struct Recording {
     /// Whether the entry comes from another node or from a backup, whose `[recordings.s3]` may have named another bucket.
     #[serde(default)]
     pub(crate) is_foreign: bool,
+    /// The copies of the file at other nodes.
+    #[serde(default, skip_serializing_if = "Replication::is_empty")]
+    pub replication: Replication,
 }
 
 /// The progress of a recording.
@@ -166,6 +170,18 @@ impl Recording {
     #[must_use]
     pub fn is_in_bucket(&self) -> bool {
         self.store != Store::Directory && self.status == Status::Complete
+    }
+
+    /// Whether the file is complete and stays on a node's disk, so that it needs a second copy in a cluster.
+    #[must_use]
+    pub fn is_finished_on_disk(&self) -> bool {
+        self.store == Store::Directory && self.status == Status::Complete && !self.is_streamed
+    }
+
+    /// Whether another node has made the recording, and this entry is that of its second copy.
+    #[must_use]
+    pub fn is_copy(&self) -> bool {
+        self.replication.origin.is_some()
     }
 
     /// Whether a node of this region may keep the entry.

@@ -5,16 +5,20 @@ use tandem_round_trip::{RoundTrips, samples};
 
 use crate::index::Index;
 use crate::recording::Store;
+use crate::replica::{Origin, Replica, Replication};
 use crate::{Bucket, Format, Labels, Recording, RecordingId, Status};
 
 samples! { s,
     struct Recording {
         id, project: s.any::<ProjectId>().to_field(), room, labels, status, started_at, ended_at, format, stem,
-        is_encrypted, store, is_streamed, location, size, error, regions, is_foreign,
+        is_encrypted, store, is_streamed, location, size, error, regions, is_foreign, replication,
     }
     type RecordingId = Self::new(s.within(0..1 << 62), &s.any::<String>());
     struct Labels { room_sid, identity, track, call, number, notices }
     enum Status { Starting, Active, Paused, Uploading, Complete, Failed }
+    struct Replication { origin, replica }
+    struct Origin { node, location }
+    struct Replica { node, database }
     enum Format { Wav, Ogg }
     enum Store { Directory, NodeBucket, RequestedBucket(s.any()) }
     struct Bucket { name, endpoint, region, access_key, secret, session_token }

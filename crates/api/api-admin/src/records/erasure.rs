@@ -102,6 +102,7 @@ impl ErasureService {
         let mut seen = BTreeSet::new();
         answer.call_ids.retain(|id| seen.insert(id.clone()));
         answer.call_ids.truncate(MAX_LISTED);
+        answer.problems.extend(self.records.gaps(context).await);
         answer.unreachable_nodes = context.missing_nodes.count();
         tracing::info!(
             calls = seen.len(),

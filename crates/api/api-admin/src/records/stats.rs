@@ -15,7 +15,7 @@ use tandem_call_store::{CallStore, ClusterStats, Dimension, Period, RecordPeers,
 use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{Blame, ProjectId, ProjectScope};
-use tandem_replicas::ReplicaTracker;
+use tandem_replicas::{Content, ReplicaTracker};
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 use tandem_wire::well_known::Timestamp;
@@ -89,14 +89,21 @@ impl StatsService {
                 limit_peaks(group, &whole);
             }
         }
-        let losses = self.replica_tracker.lost_records(tandem_model::Timestamp {
+        let since = tandem_model::Timestamp {
             unix_nanos: period.since.saturating_mul(1_000_000_000),
-        });
+        };
+        let absent = context.missing_nodes.ids();
+        let (losses, gaps) = tokio::join!(
+            self.replica_tracker
+                .fetch_losses(Content::CallRecords, since),
+            self.replica_tracker.gaps(Content::CallRecords, &absent)
+        );
         let problems: BTreeSet<_> = total
             .problems
             .into_iter()
             .chain(grouped.problems)
-            .chain(losses)
+            .chain(losses.unwrap_or_default())
+            .chain(gaps)
             .collect();
         Ok(wire::GetCallStatsResponse {
             since: Some(timestamp(period.since)),

@@ -4,14 +4,16 @@ use std::sync::Arc;
 
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::events::queue::EventQueue;
-use tandem_call_store::CallStore;
+use tandem_call_store::{CallStore, RecordingFiles};
 use tandem_control_plane::ControlPlane;
 use tandem_recorder::{Recorder, RecordingKeys};
 use tandem_rooms::Cluster;
 use tandem_tasks::Spawner;
+use tokio::sync::watch;
 
 use super::automatic::Automatic;
 use super::config::RecordingsConfig;
+use super::copies::RecorderFiles;
 use super::events::EgressWebhooks;
 use super::index::StoredIndex;
 use super::links::Links;
@@ -23,6 +25,8 @@ pub struct LocalRecorder {
     pub(super) recorder: Recorder,
     pub(super) links: Arc<Links>,
     pub(super) requesters: Requesters,
+    /// Whether this node has applied the deletions that it may have missed.
+    pub(super) is_current: watch::Sender<bool>,
     endpoints: Endpoints,
 }
 
@@ -60,6 +64,11 @@ impl LocalRecorder {
             Box::new(plane.limits_reader()),
         );
 
+        let is_in_cluster = plane.cluster().is_some();
+        if is_in_cluster {
+            recorder.copies().enable();
+        }
+
         // An external LiveKit server uploads from its own network, so the addresses of its buckets are not checked.
         let networks = rooms
             .backend()
@@ -86,6 +95,7 @@ impl LocalRecorder {
             recorder,
             links,
             requesters,
+            is_current: watch::Sender::new(!is_in_cluster),
             endpoints,
         }
     }
@@ -94,6 +104,16 @@ impl LocalRecorder {
     #[must_use]
     pub fn handle(&self) -> &Recorder {
         &self.recorder
+    }
+
+    /// The files that need a second copy in a cluster. `region` is that of this node.
+    #[must_use]
+    pub fn files(&self, region: &str) -> Arc<dyn RecordingFiles> {
+        Arc::new(RecorderFiles {
+            recorder: self.recorder.clone(),
+            region: region.to_owned(),
+            is_current: self.is_current.subscribe(),
+        })
     }
 
     /// The beginning of the URLs under which clients download recordings, without a final slash.

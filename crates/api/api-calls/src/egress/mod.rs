@@ -6,6 +6,7 @@
 
 mod automatic;
 pub(crate) mod config;
+mod copies;
 mod events;
 mod file_name;
 mod from_wire;
@@ -20,7 +21,9 @@ mod subjects;
 mod to_wire;
 
 use std::sync::Arc;
+use std::time::Duration;
 
+use futures::future::join_all;
 use prost::Message;
 use tandem_api_base::audit::Audit;
 use tandem_api_base::auth::Grant;
@@ -29,18 +32,20 @@ use tandem_api_base::call_scope::CallScope;
 use tandem_api_base::context::Context;
 use tandem_api_base::endpoints::Endpoints;
 use tandem_api_base::forward::Forwarder;
+use tandem_api_base::forward::other_nodes::NODE_TIMEOUT;
 use tandem_api_base::request::Request;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
-use tandem_model::ProjectId;
+use tandem_model::{ProjectId, Timestamp};
 use tandem_recorder::{FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, Status};
 use tandem_rooms::{ChangedCalls, Cluster};
 use tandem_tasks::Spawner;
 use tandem_wire::livekit as wire;
+use tokio::sync::watch;
 
 use config::RecordingsConfig;
-use index::{ClusterIndex, Orphans};
+use index::{ClusterIndex, MissedDeletions, Orphans};
 use links::Links;
 use local::LocalRecorder;
 use requested::StartRequest;
@@ -50,10 +55,14 @@ use to_wire::{egress_info, recording_failed};
 const SERVICE: &str = "livekit.Egress";
 /// The most recordings in one page of the list.
 const PAGE_LENGTH: usize = 500;
+/// How long a request waits for the deletions that this node has missed. Other nodes wait 2 s for its answer.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// The beginning of the warning of a list that lacks recordings. The command line looks for it.
+const MISSING_RECORDINGS: &str = "partial answer: recordings are missing: ";
 
 type Outcome<T = wire::EgressInfo> = Result<Answer<T>, ApiError>;
 
-/// The methods of `livekit.Egress`. A recording is on the node of its room, and stays there.
+/// The methods of `livekit.Egress`. A recording is made by the node of its room. Without a bucket, a second node gets a copy.
 #[derive(Clone)]
 pub struct EgressService {
     audit: Audit,
@@ -65,6 +74,8 @@ pub struct EgressService {
     links: Arc<Links>,
     index: ClusterIndex,
     orphans: Orphans,
+    /// Whether this node has applied the deletions that it may have missed.
+    is_current: watch::Receiver<bool>,
     requesters: Requesters,
     scope: CallScope,
 }
@@ -83,16 +94,22 @@ impl EgressService {
             recorder,
             links,
             requesters,
+            is_current,
             ..
         } = local;
         let index = ClusterIndex::new(handles, recorder.clone(), store);
         let orphans = Orphans::new(index.clone());
+        let deletions = MissedDeletions {
+            index: index.clone(),
+            nodes: Arc::clone(&handles.membership.nodes),
+            is_current: is_current.clone(),
+        };
         let retention = config.recorder.retention;
         let clock = handles.plane.peers().clock().clone();
         tasks.spawn("orphaned recordings", {
             let orphans = orphans.clone();
             async move {
-                tokio::join!(orphans.expire(retention, clock), orphans.follow_deletions());
+                tokio::join!(orphans.expire(retention, clock), deletions.follow());
             }
         });
         Self {
@@ -105,6 +122,7 @@ impl EgressService {
             links,
             index,
             orphans,
+            is_current: is_current.subscribe(),
             requesters,
             scope: handles.call_scope.clone(),
         }
@@ -242,23 +260,41 @@ impl EgressService {
         Ok(self.shown(context, &orphan).into())
     }
 
-    /// Deletes a recording at the node that has it in its own index.
+    /// Deletes a recording at the running nodes that have it in their own index. One that fails to delete its copy is noted
+    /// as missing. It tries again when it finds the tombstone, as do the nodes that are down.
     async fn delete_at_node(
         &self,
         context: &Context,
         request: &wire::DeleteEgressRequest,
     ) -> Outcome {
-        let deleted = self
-            .recorder
-            .delete(self.permitted_id(context, &request.egress_id).await?)
-            .await;
-        self.or_other_node(
-            context,
-            "DeleteEgress",
-            request,
-            deleted.map(|one| self.shown(context, &one)),
-        )
-        .await
+        let id = self.permitted_id(context, &request.egress_id).await?;
+        let deleted = self.recorder.delete(id).await;
+        if let Ok(recording) = &deleted {
+            self.index.note_deletion(recording).await;
+        }
+        let deleted = deleted.map(|one| self.shown(context, &one));
+        let answer = self
+            .or_other_node(context, "DeleteEgress", request, deleted)
+            .await?;
+        if !context.is_forwarded {
+            let asked = Request::protobuf(context, request);
+            let method = (SERVICE, "DeleteEgress");
+            let mut deletions = Vec::new();
+            for (node, is_running) in self.forwarder.other_members() {
+                if is_running {
+                    deletions.push(self.forwarder.ask_node(node, method, &asked, NODE_TIMEOUT));
+                }
+            }
+            join_all(deletions).await;
+        }
+        Ok(answer)
+    }
+
+    /// Keeps a node that has just come back from serving a recording that was deleted meanwhile.
+    async fn catch_up(&self) {
+        let mut is_current = self.is_current.clone();
+        // Serving most recordings is better than serving none.
+        let _ = tokio::time::timeout(CATCH_UP_TIMEOUT, is_current.wait_for(|is| *is)).await;
     }
 
     /// `ReadEgress`: one part of a recording's file, and the position of the next.
@@ -284,8 +320,14 @@ impl EgressService {
         request: wire::ReadEgressRequest,
     ) -> Outcome<wire::ReadEgressResponse> {
         let id = self.permitted_id(context, &request.egress_id).await?;
-        let part = self.recorder.read(id, request.position).await;
-        let part = part.map(part_to_wire);
+        self.catch_up().await;
+        let part = match self.recorder.read(id, request.position).await {
+            // The other copy may still have its file.
+            Err(RecordingError::Storage(_)) if self.has_replica(id).await => {
+                Err(RecordingError::Unknown)
+            }
+            part => part.map(part_to_wire),
+        };
         let error = match self
             .or_other_node(context, "ReadEgress", &request, part)
             .await
@@ -298,6 +340,11 @@ impl EgressService {
         Ok(part_to_wire(part).into())
     }
 
+    async fn has_replica(&self, id: RecordingId) -> bool {
+        let recording = self.recorder.get(id).await;
+        recording.is_ok_and(|recording| recording.replication.replica.is_some())
+    }
+
     /// `ListEgress`: the recordings of all nodes that answer and those in buckets, the latest first.
     pub async fn list_egress(
         &self,
@@ -305,12 +352,15 @@ impl EgressService {
         request: wire::ListEgressRequest,
     ) -> Outcome<wire::ListEgressResponse> {
         context.caller.check(Grant::RoomRecord)?;
+        if !request.active {
+            self.catch_up().await;
+        }
         if !request.egress_id.is_empty() {
             return self.list_one(context, &request).await;
         }
         let filter = filter(context.project(), &request)?;
         let asked = Request::protobuf(context, &request);
-        let (own, replies, orphans) = tokio::join!(
+        let (own, replies, unlisted) = tokio::join!(
             self.recorder.list(filter.clone(), PAGE_LENGTH),
             self.forwarder
                 .ask_other_nodes((SERVICE, "ListEgress"), &asked),
@@ -320,8 +370,21 @@ impl EgressService {
         for reply in replies {
             items.extend(reply.read::<wire::ListEgressResponse>()?.items);
         }
-        items.extend(orphans.iter().map(|orphan| self.shown(context, orphan)));
-        Ok(page(items).into())
+        items.extend(unlisted.orphans.iter().map(|one| self.shown(context, one)));
+        let page = page(items);
+        if !context.is_forwarded && !request.active {
+            let last = page.items.get(PAGE_LENGTH - 1);
+            let since = Timestamp {
+                unix_nanos: last.map_or(0, |last| last.started_at.cast_unsigned()),
+            };
+            let absent = context.missing_nodes.ids();
+            for gap in self.index.gaps(&absent, unlisted, since).await {
+                context
+                    .warnings
+                    .add(&[format!("{MISSING_RECORDINGS}{gap}")]);
+            }
+        }
+        Ok(page.into())
     }
 
     async fn list_one(
@@ -458,7 +521,8 @@ fn filter(project: ProjectId, request: &wire::ListEgressRequest) -> Result<Filte
 /// The latest of these recordings. Ids sort by the time of the start.
 fn page(mut items: Vec<wire::EgressInfo>) -> wire::ListEgressResponse {
     items.sort_by(|one, other| other.egress_id.cmp(&one.egress_id));
-    // A slow node may have answered one request and not the other, so that its recordings also count as orphans.
+    // Two nodes list a copied recording. And a slow node may have answered one request and not the other, so that its
+    // recordings also count as orphans.
     items.dedup_by(|one, other| one.egress_id == other.egress_id);
     items.truncate(PAGE_LENGTH);
     // Every full page gets a token, so the last page may be empty.

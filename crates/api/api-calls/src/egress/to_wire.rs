@@ -26,7 +26,11 @@ pub(super) fn egress_info(
         ended_at,
         duration: (ended_at - started_at).max(0),
         size: recording.size.cast_signed(),
-        location: recording.location.clone(),
+        // Both nodes of a copied recording show the same.
+        location: match &recording.replication.origin {
+            Some(origin) => origin.location.clone(),
+            None => recording.location.clone(),
+        },
     };
     let file = (!recording.is_streamed).then_some(file);
     let status = match recording.status {

@@ -94,7 +94,8 @@ impl FeedService {
         losses.extend(token.advance(page.cursor, &found));
         context.missing_nodes.add(page.missing_nodes);
         context.missing_nodes.add(found.missing_nodes);
-        let problems: BTreeSet<_> = page.problems.into_iter().chain(found.problems).collect();
+        let mut problems: BTreeSet<_> = page.problems.into_iter().chain(found.problems).collect();
+        problems.extend(self.losses.gaps(&context.missing_nodes.ids()).await);
         wire::GetCallFeedResponse {
             items: page
                 .items

@@ -186,6 +186,7 @@ impl CallFinder {
             let parts = join_all(asked).await;
             for ((node, request), part) in requests.iter().zip(parts) {
                 let Some(part) = part else {
+                    listing.context.missing_nodes.add([*node]);
                     merge.give_up(*node);
                     answer.unreachable_nodes += 1;
                     continue;
@@ -197,6 +198,11 @@ impl CallFinder {
             if requests.is_empty() || listing.is_late() {
                 break;
             }
+        }
+        if listing.has_ended_calls() {
+            answer
+                .problems
+                .extend(self.records.gaps(listing.context).await);
         }
         // Every voter reports a loss.
         answer.problems.sort();

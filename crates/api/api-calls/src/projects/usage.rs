@@ -1,6 +1,5 @@
 //! Sums the answered calls of a project for its bill, and finds out whether any may be missing.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tandem_api_base::Handles;
@@ -11,7 +10,7 @@ use tandem_model::{ProjectId, SpeechUsage, Timestamp};
 use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 
-use crate::losses::LossFinder;
+use crate::losses::{LossFinder, Losses};
 
 /// Reads the statistics of all nodes.
 pub(super) struct UsageReader {
@@ -42,17 +41,20 @@ impl UsageReader {
             self.records.late_speech(project, period),
             self.losses(created_at, period),
         );
-        let problems: BTreeSet<_> = [
+        let mut problems = losses.causes;
+        problems.extend(losses.problems);
+        let mut absent = losses.missing_nodes;
+        for stats in [
             &inbound.all,
             &inbound.by_kind,
             &outbound.all,
             &outbound.by_kind,
             &late,
-        ]
-        .into_iter()
-        .flat_map(|stats| problems(&stats.missing_nodes, &stats.problems))
-        .chain(losses)
-        .collect();
+        ] {
+            problems.extend(stats.problems.iter().cloned());
+            absent.extend(&stats.missing_nodes);
+        }
+        problems.extend(self.losses.gaps(&absent).await);
         let mut speech = inbound.speech();
         speech.add(outbound.speech());
         speech.add(late.late_speech());
@@ -104,16 +106,14 @@ impl UsageReader {
     }
 
     /// Why calls may be missing for good. A loss from before the project's creation does not count.
-    async fn losses(&self, created_at: Option<Timestamp>, period: Period) -> Vec<String> {
+    async fn losses(&self, created_at: Option<Timestamp>, period: Period) -> Losses {
         let start = timestamp(period.since);
         let since = created_at.map_or(start, |created_at| created_at.max(start));
         let billed = since..timestamp(period.until);
         if billed.is_empty() {
-            return Vec::new();
+            return Losses::default();
         }
-        let found = self.losses.find(billed).await;
-        let unknown = problems(&found.missing_nodes, &found.problems);
-        found.causes.into_iter().chain(unknown).collect()
+        self.losses.find(billed).await
     }
 }
 
@@ -183,14 +183,6 @@ fn combine(
         seconds: operation(left.seconds, right.seconds),
         minutes: operation(left.minutes, right.minutes),
     }
-}
-
-fn problems(missing_nodes: &BTreeSet<u64>, of_databases: &[String]) -> Vec<String> {
-    missing_nodes
-        .iter()
-        .map(|node| format!("node {node} has not answered"))
-        .chain(of_databases.iter().cloned())
-        .collect()
 }
 
 fn timestamp(unix_seconds: u64) -> Timestamp {

@@ -1,7 +1,7 @@
 //! Backups over HTTP. The file is as long as the history, so that it is streamed in parts.
 //!
-//! The file has the index entries of recordings first, and then the journal of all changes to the catalog. A *lease* on
-//! the requester's API key ends the stream if that key stops being valid.
+//! The file has the call records that only this node has, the index entries of recordings, and then the journal of all
+//! changes to the catalog. A *lease* on the requester's API key ends the stream if that key stops being valid.
 
 use std::pin::Pin;
 use std::task::{Context as Waker, Poll};
@@ -11,14 +11,14 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use futures::StreamExt as _;
-use futures::stream::BoxStream;
+use futures::stream::{self, BoxStream};
+use futures::{StreamExt as _, TryStreamExt as _};
 use http::StatusCode;
 use http::header::{CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_TYPE, HeaderName};
-use tandem_api_base::ApiError;
 use tandem_api_base::http_request::{access_token, actor, header};
 use tandem_api_base::keys::KeyLease;
 use tandem_api_base::projects::check_default;
+use tandem_api_base::{ApiError, Code};
 use tandem_catalog::{Actor, AuditedAction};
 use tandem_control_plane::Backup;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -28,7 +28,7 @@ use super::state::Http;
 
 const REVISION: HeaderName = HeaderName::from_static("tandem-revision");
 
-/// `GET /v1/backup`.
+/// `GET /v1/backup`. `?records=false` leaves the call records out.
 ///
 /// A truncated file is recognisable: it lacks the checksum at its end.
 pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Response {
@@ -46,17 +46,56 @@ pub(crate) async fn backup(State(http): State<Http>, request: Request) -> Respon
     }
     let actor = actor(&caller, request.extensions(), request.headers());
     let lease = http.key_leases.lease(caller.key(), caller.role());
-    audited_file(&http, actor, lease).await.into_response()
+    match wants_records(request.uri().query().unwrap_or_default()) {
+        Ok(has_records) => audited_file(&http, actor, lease, has_records)
+            .await
+            .into_response(),
+        Err(error) => error.into_response(),
+    }
 }
 
-async fn audited_file(http: &Http, actor: Actor, lease: KeyLease) -> Result<Response, ApiError> {
+fn wants_records(query: &str) -> Result<bool, ApiError> {
+    let Some((_, value)) =
+        form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "records")
+    else {
+        return Ok(true);
+    };
+    value.parse().map_err(|_| {
+        ApiError::invalid(format!(
+            "records: {value:?} is unknown: write true or false"
+        ))
+        .with("field", "records")
+    })
+}
+
+async fn audited_file(
+    http: &Http,
+    actor: Actor,
+    lease: KeyLease,
+    has_records: bool,
+) -> Result<Response, ApiError> {
+    let records = if has_records {
+        http.records_backup.parts().await.map_err(|error| {
+            let text = format!(
+                "the call records cannot be read: {error}; `tandem backup --no-records` leaves them out"
+            );
+            ApiError::new(Code::Unavailable, text)
+        })?
+    } else {
+        stream::empty().boxed()
+    };
     let backup = http.plane.backup().await?;
     let action = AuditedAction::BackupDownloaded(backup.revision());
     http.audit.record(actor, action).await?;
-    Ok(file(http.egress.index().backup(), backup, lease))
+    let recordings = http.egress.index().backup().map(Ok);
+    Ok(file(records.chain(recordings).boxed(), backup, lease))
 }
 
-fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup, lease: KeyLease) -> Response {
+fn file(
+    before_log: BoxStream<'static, io::Result<Vec<u8>>>,
+    backup: Backup,
+    lease: KeyLease,
+) -> Response {
     let revision = backup.revision().to_string();
     let name = format!("attachment; filename=\"tandem-{revision}.backup\"");
     let headers = [
@@ -65,8 +104,9 @@ fn file(recordings: BoxStream<'static, Vec<u8>>, backup: Backup, lease: KeyLease
         (CACHE_CONTROL, "no-store".to_owned()),
         (REVISION, revision),
     ];
-    let recordings = recordings.map(|part| Ok(Bytes::from(part)));
-    let parts = recordings.chain(Parts::Ready(Box::new(backup)));
+    let parts = before_log
+        .map_ok(Bytes::from)
+        .chain(Parts::Ready(Box::new(backup)));
     (headers, Body::from_stream(lease.bound(parts))).into_response()
 }
 

@@ -9,6 +9,7 @@ use tandem_api_base::methods::dispatcher::Dispatcher;
 use tandem_api_calls::EgressService;
 use tandem_api_twilio::Twilio;
 use tandem_api_videosdk::VideoSdk;
+use tandem_call_store::RecordsBackup;
 use tandem_control_plane::ControlPlane;
 use tandem_telemetry::instruments::MetricsPage;
 
@@ -23,6 +24,7 @@ pub(crate) struct Http {
     pub(crate) audit: Audit,
     pub(crate) dispatcher: Arc<Dispatcher>,
     pub(crate) egress: EgressService,
+    pub(crate) records_backup: RecordsBackup,
     pub(crate) videosdk: VideoSdk,
     pub(crate) twilio: Twilio,
     pub(crate) watchers: Watchers,

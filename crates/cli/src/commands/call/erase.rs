@@ -40,7 +40,7 @@ pub(super) fn run(args: &EraseArgs, out: &mut dyn Write) -> Result<(), CliError>
     let Some(causes) = gaps.causes() else {
         return shown;
     };
-    Err(CliError::new(
+    Err(CliError::incomplete(
         format!("the erasure is incomplete: {causes}"),
         format!(
             "{}, then repeat `tandem call erase --number {}`",
@@ -62,6 +62,9 @@ fn render(erased: &EraseCallsResponse) -> String {
         text += &format!("{store}: {items} erased\n");
     }
     text += &summary(erased);
+    if !erased.call_ids.is_empty() || !erased.recording_ids.is_empty() {
+        text += "Earlier backups still hold this caller: take a new backup, and delete those.\n";
+    }
     if erased.live_calls > 0 {
         text += &format!(
             "Not erased: {}. Run the command again after the end.\n",

@@ -21,6 +21,8 @@ const PAGE_STEPS: u64 = 12;
 #[derive(Clone, Debug)]
 pub(crate) struct Scan {
     origin: u64,
+    /// For a scan of all origins, those whose statistics follow the ones of `origin`.
+    further_origins: Option<Vec<u64>>,
     /// Calls that began before this time, in Unix nanoseconds, are left out.
     since: u64,
     stage: Stage,
@@ -55,8 +57,18 @@ impl Scan {
         };
         Self {
             origin,
+            further_origins: None,
             since,
             stage,
+        }
+    }
+
+    /// The records of all origins in one pass, and the statistics of these origins.
+    pub(crate) fn whole(mut origins: Vec<u64>) -> Self {
+        let first = origins.pop().unwrap_or_default();
+        Self {
+            further_origins: Some(origins),
+            ..Self::new(first, 0)
         }
     }
 
@@ -104,7 +116,7 @@ impl Scan {
         };
         Ok(rows
             .iter()
-            .filter(|row| row.number("origin") == self.origin)
+            .filter(|row| self.further_origins.is_some() || row.number("origin") == self.origin)
             .filter_map(|row| self.call(table, row))
             .flatten()
             .collect())
@@ -114,6 +126,9 @@ impl Scan {
     fn call(&self, table: Table, row: &Row) -> Option<Vec<wire::RecordEntry>> {
         let record = wire::StoredRecord::decode(row.blob("record")).ok()?;
         let mut common = self.entry(row.number("node_id"), row.text("region"));
+        if let Some(writer) = &mut common.writer {
+            writer.origin = row.number("origin");
+        }
         common.residency = record
             .details
             .as_ref()
@@ -194,11 +209,15 @@ impl Scan {
         since: u64,
     ) -> Result<Vec<wire::RecordEntry>, StoreError> {
         let Some(start) = stats::next_start(sql, self.origin, step, since)? else {
-            self.stage = match step {
-                HOUR => self.first_stats(MINUTE),
-                _ => Stage::Tombstones {
+            self.stage = if step == HOUR {
+                self.first_stats(MINUTE)
+            } else if let Some(next) = self.further_origins.as_mut().and_then(Vec::pop) {
+                self.origin = next;
+                self.first_stats(HOUR)
+            } else {
+                Stage::Tombstones {
                     after: first_key(self.since),
-                },
+                }
             };
             return Ok(Vec::new());
         };

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::channel::mpsc;
 use futures::future::join_all;
-use tandem_membership::nodes::Nodes;
+use tandem_membership::nodes::{Admission, Nodes};
 use tandem_peers::PeerChannel;
 use tandem_replicas::Candidates;
 use tandem_wire::internal as wire;
@@ -43,6 +44,11 @@ impl RecordPeers {
 
     pub(super) fn nodes(&self) -> &Nodes {
         &self.nodes
+    }
+
+    /// Whether this node is shutting down.
+    pub(super) fn is_stopping(&self) -> bool {
+        *self.nodes.watch_admission().borrow() == Admission::ShuttingDown
     }
 
     /// The *origins*, or database ids, of the other nodes that answer. The records of a node that does not answer can
@@ -168,6 +174,33 @@ impl RecordPeers {
             .call(node, |mut client| async move { client.copy(request).await })
             .await?;
         Ok(reply.database)
+    }
+
+    /// Returns the id of the node's database, once that node has the recording on its disk.
+    pub(super) async fn copy_recording(
+        &self,
+        node: u64,
+        parts: mpsc::Receiver<wire::RecordingPart>,
+        time_limit: Duration,
+    ) -> Result<u64, Status> {
+        let copy = |channel| async { RecordsClient::new(channel).copy_recording(parts).await };
+        let reply = self.nodes.peers().call(node, time_limit, copy).await?;
+        Ok(reply.database)
+    }
+
+    /// Returns the ids of the recordings that the node still has.
+    pub(super) async fn delete_recordings(
+        &self,
+        node: u64,
+        ids: Vec<String>,
+    ) -> Result<Vec<String>, Status> {
+        let request = wire::RecordingIds { ids };
+        let reply = self
+            .call(node, |mut client| async move {
+                client.delete_recordings(request).await
+            })
+            .await?;
+        Ok(reply.ids)
     }
 
     /// Sends a request to all running members that `is_asked` selects, at the same time.

@@ -24,6 +24,8 @@ pub(super) enum Shard {
     Origin(u64),
     /// The entries in the outbox that PostgreSQL has not taken yet.
     ForPostgres,
+    /// The files of finished recordings. Their marks are in a ledger of their own.
+    Recordings,
 }
 
 /// The other copy of some entries.
@@ -77,7 +79,7 @@ impl Ledger {
     ) {
         let mut oldest = BTreeMap::new();
         for entry in entries {
-            let (Some(writer), Some(started)) = (&entry.writer, started_at(entry)) else {
+            let (Some(writer), Some(started)) = (&entry.writer, started_at(entry, location)) else {
                 continue;
             };
             let shard = if entry.is_for_postgres && has_postgres {
@@ -116,6 +118,14 @@ impl Ledger {
         );
     }
 
+    /// Notes that nothing of a shard is known to have another copy.
+    pub(super) fn add_uncopied(&mut self, shard: Shard) {
+        let location = Location::Nowhere {
+            residency: Vec::new(),
+        };
+        self.add(Mark { shard, location }, 0, Instant::now());
+    }
+
     /// Removes a mark whose entries have another copy now, unless entries were added since it had this extent.
     pub(super) fn remove(&mut self, mark: &Mark, extent: Extent) {
         if self.marks.get(mark) == Some(&extent) {
@@ -151,8 +161,12 @@ impl Ledger {
 }
 
 /// The time by which a repair finds an entry again; `None` for one that needs no lasting copy.
-fn started_at(entry: &wire::RecordEntry) -> Option<u64> {
+fn started_at(entry: &wire::RecordEntry, location: &Location) -> Option<u64> {
     match entry.change.as_ref()? {
+        // So the voters know of the last copy before the call ends, and the node may be lost right after that.
+        Change::Opened(record) if matches!(location, Location::Nowhere { .. }) => {
+            Some(record.started_unix_nanos)
+        }
         Change::Ended(record) | Change::Refused(record) => Some(record.started_unix_nanos),
         Change::Trace(trace) => Some(trace.call.as_ref()?.started_unix_nanos),
         Change::Recording(recording) => Some(recording.started_unix_nanos),

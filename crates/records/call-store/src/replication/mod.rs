@@ -7,7 +7,7 @@
 //!
 //! Both ends note in their ledger (`ledger.rs`) where the other copy is. So the loss of either makes the other one copy
 //! the records again. `abandoned.rs` closes the calls of a node that is lost, and `duplicates.rs` keeps one record of a
-//! call that several nodes have ended.
+//! call that several nodes have ended. `recording_copies.rs` keeps the files of recordings at two nodes in the same way.
 
 mod abandoned;
 mod client;
@@ -15,6 +15,9 @@ mod duplicates;
 mod feed;
 mod hints;
 mod ledger;
+mod ledger_file;
+mod recording_copies;
+mod recording_files;
 mod repair;
 mod replicator;
 mod sender;
@@ -24,7 +27,7 @@ mod stats;
 
 use std::io;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use tandem_membership::nodes::Nodes;
@@ -36,6 +39,10 @@ use tandem_wire::internal::records_server::RecordsServer;
 use self::abandoned::{close_abandoned_calls, recall_latest_calls};
 pub use self::client::RecordPeers;
 pub use self::feed::CallFeed;
+use self::ledger_file::RECORDINGS_LEDGER;
+pub(crate) use self::ledger_file::{RECORDS_LEDGER, has_uncopied_records};
+use self::recording_copies::RecordingCopies;
+pub use self::recording_files::{RecordingFile, RecordingFiles};
 use self::repair::Repair;
 use self::replicator::Replicator;
 use self::sender::Sender;
@@ -55,6 +62,8 @@ pub struct Records {
     owner: StoreOwner,
     replicator: Arc<Replicator>,
     repair: Arc<Repair>,
+    /// Stays empty without a cluster.
+    recordings: OnceLock<Arc<RecordingCopies>>,
     tasks: TaskGroup,
 }
 
@@ -97,11 +106,13 @@ impl Records {
         let store = owner.store().clone();
         let peers = RecordPeers::new(store.clone(), Arc::clone(nodes));
         let replicator = Arc::new(Replicator::new(peers.clone(), owner.copies(), &config.dir));
-        let repair = Arc::new(Repair::new(Arc::clone(&replicator)));
+        let repair = Arc::new(Repair::new(Arc::clone(&replicator), None));
         let tasks = TaskGroup::current();
         replicator.read_ledger().await;
         if plane.cluster().is_none() {
             replicator.note_all_uncopied().await;
+            // Without this file, which is missing unless the node was in a cluster, all recordings count as not copied.
+            let _ = tokio::fs::remove_file(config.dir.join(RECORDINGS_LEDGER)).await;
         } else {
             tasks.spawn(
                 "sender of call records",
@@ -130,6 +141,7 @@ impl Records {
             owner,
             replicator,
             repair,
+            recordings: OnceLock::new(),
             tasks,
         })
     }
@@ -146,10 +158,26 @@ impl Records {
         Arc::clone(&self.repair) as _
     }
 
+    /// Keeps finished recordings at two nodes from now on, and returns them for the node's tracker of replicas. Call it
+    /// once in a cluster, before [`Self::server`].
+    pub async fn copy_recordings(&self, files: Arc<dyn RecordingFiles>) -> Arc<dyn ReplicatedData> {
+        let opened = RecordingCopies::open(self.replicator.peers.clone(), files, &self.dir).await;
+        let recordings = self.recordings.get_or_init(|| Arc::new(opened));
+        let repair = Arc::new(Repair::new(
+            Arc::clone(&self.replicator),
+            Some(Arc::clone(recordings)),
+        ));
+        self.tasks
+            .spawn("sender of recordings", Arc::clone(recordings).run());
+        self.tasks
+            .spawn("repair of recordings", Arc::clone(&repair).run());
+        repair
+    }
+
     /// The service for other nodes.
     #[must_use]
     pub fn server(&self) -> RecordsServer<RecordsService> {
-        RecordsServer::new(RecordsService::new(&self.replicator))
+        RecordsServer::new(RecordsService::new(&self.replicator, self.recordings.get()))
             .max_decoding_message_size(MAX_MESSAGE_LEN)
     }
 
@@ -162,6 +190,10 @@ impl Records {
     /// Writes the last records, and gives the databases and the replica `limit` to take them.
     /// Returns whether the databases and the replica were done in time, as far as they work.
     pub async fn shutdown(self, limit: Duration) -> bool {
+        if let Some(recordings) = self.recordings.get() {
+            // The last report names the recordings that are left, and the next start sends them.
+            let _ = tokio::time::timeout(limit, recordings.flush()).await;
+        }
         let is_drained = self.owner.shutdown(limit).await;
         self.tasks.finish().await;
         is_drained

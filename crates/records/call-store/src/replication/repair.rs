@@ -3,6 +3,8 @@
 //! The ledger (`ledger.rs`) has *marks*, each of which says where the other copy of some records is. Twice a second, a
 //! round checks every mark. A mark is due if its replica has left, has lost its disk or has been down too long, or if
 //! its records had no replica and one is available now. Its records are then sent again, and the mark is removed.
+//!
+//! Recordings have a ledger and a `Repair` of their own, so that their long transfers delay no records.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -17,6 +19,8 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::record_entry::Change;
 
 use super::ledger::{Extent, Location, Mark, Shard};
+use super::ledger_file::LedgerFile;
+use super::recording_copies::RecordingCopies;
 use super::replicator::{Replicator, replica_for};
 use crate::database::Scan;
 use crate::replay::ReplayHandOver;
@@ -26,7 +30,7 @@ use crate::{Scope, StoreError};
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 const RETRIES: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(60));
 /// A replica that is down may only be restarting. It is given up after this time plus a second for each megabyte of the
-/// database, because a needless repair costs more the larger that is.
+/// database, or for each recording, because a needless repair costs more the more data it sends.
 const MIN_DOWNTIME: Duration = Duration::from_secs(10);
 const MAX_DOWNTIME: Duration = Duration::from_secs(600);
 /// How long the marks of entries for PostgreSQL stay after it has caught up. A far server is often a little behind.
@@ -36,6 +40,8 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) struct Repair {
     replicator: Arc<Replicator>,
+    /// `None` for the repair of records.
+    recordings: Option<Arc<RecordingCopies>>,
     /// By node: the run of the replica that was last asked, and the id of the database that it has named.
     databases: Mutex<BTreeMap<u64, (Option<Incarnation>, u64)>>,
     /// Locked for a round, so that the rounds of the task and of a hand-over do not overlap.
@@ -54,18 +60,29 @@ struct History {
 pub(super) enum RepairError {
     #[error(transparent)]
     Store(#[from] StoreError),
-    #[error("no replica has taken the records: {0}")]
+    #[error("no replica has taken them: {0}")]
     Replica(#[from] tonic::Status),
     #[error("no other node runs in the regions that may have the records")]
     NoReplica,
 }
 
 impl Repair {
-    pub(super) fn new(replicator: Arc<Replicator>) -> Self {
+    pub(super) fn new(
+        replicator: Arc<Replicator>,
+        recordings: Option<Arc<RecordingCopies>>,
+    ) -> Self {
         Self {
             replicator,
+            recordings,
             databases: Mutex::default(),
             history: tokio::sync::Mutex::default(),
+        }
+    }
+
+    fn ledger_file(&self) -> &LedgerFile {
+        match &self.recordings {
+            Some(recordings) => &recordings.ledger_file,
+            None => &self.replicator.ledger_file,
         }
     }
 
@@ -75,7 +92,7 @@ impl Repair {
         loop {
             coarse_sleep(CHECK_INTERVAL).await;
             if let Err(error) = self.round(false).await {
-                tracing::warn!(%error, "some call records have no second copy yet");
+                tracing::warn!(%error, "some {} have no second copy yet", self.content().name());
                 backoff.wait().await;
             } else {
                 backoff = RETRIES;
@@ -88,8 +105,8 @@ impl Repair {
         let mut history = self.history.lock().await;
         self.drop_marks_for_postgres().await;
         let marks: Vec<_> = self
-            .replicator
-            .ledger()
+            .ledger_file()
+            .lock()
             .marks()
             .map(|(mark, extent)| (mark.clone(), *extent))
             .collect();
@@ -158,8 +175,11 @@ impl Repair {
     }
 
     fn max_downtime(&self) -> Duration {
-        let megabytes = self.replicator.store().databases.local_size() >> 20;
-        MAX_DOWNTIME.min(MIN_DOWNTIME + Duration::from_secs(megabytes))
+        let seconds = match &self.recordings {
+            Some(recordings) => recordings.count(),
+            None => self.replicator.store().databases.local_size() >> 20,
+        };
+        MAX_DOWNTIME.min(MIN_DOWNTIME + Duration::from_secs(seconds))
     }
 
     /// Learns the id of a replica's database. Asks once after each of its starts, because the node may have come back
@@ -196,8 +216,8 @@ impl Repair {
     async fn drop_marks_for_postgres(&self) {
         let positions = self.replicator.store().progress.state().positions;
         let outdated: Vec<_> = self
-            .replicator
-            .ledger()
+            .ledger_file()
+            .lock()
             .marks()
             .filter(|(mark, extent)| {
                 mark.shard == Shard::ForPostgres
@@ -209,9 +229,9 @@ impl Repair {
             .iter()
             .filter(|_| positions.postgres == positions.head)
         {
-            self.replicator.ledger().remove(mark, *extent);
+            self.ledger_file().lock().remove(mark, *extent);
         }
-        self.replicator.save_ledger().await;
+        self.ledger_file().save().await;
     }
 
     /// Copies the entries of a mark, and removes it. Entries that no member may take get a `Nowhere` mark. Returns
@@ -222,23 +242,23 @@ impl Repair {
         extent: Extent,
         candidates: &Candidates,
     ) -> Result<bool, RepairError> {
-        tracing::debug!(?mark, "call records are copied again");
-        let mut transfer = Transfer::new(&self.replicator, candidates.clone());
-        match mark.shard {
-            Shard::Origin(origin) => transfer.send_origin(origin, extent.since).await?,
-            Shard::ForPostgres => transfer.send_waiting_for_postgres().await?,
-        }
-        if transfer.records > 0 {
-            tracing::info!(records = transfer.records, replicas = ?transfer.replicas, "call records have a second copy again");
-        }
-        let is_complete = transfer.unplaced.is_empty();
+        tracing::debug!(?mark, "{} are copied again", self.content().name());
+        let unplaced = match &self.recordings {
+            Some(recordings) => {
+                recordings
+                    .repair(&mark.location, extent.since, candidates)
+                    .await?
+            }
+            None => self.send_records(mark, extent, candidates).await?,
+        };
+        let is_complete = unplaced.is_empty();
         if !is_complete && !self.is_lost(&mark.location, &self.replicator.candidates()) {
             // The replica that is down still has them.
             return Ok(false);
         }
-        for residency in transfer.unplaced {
+        for residency in unplaced {
             let location = Location::Nowhere { residency };
-            self.replicator.ledger().add(
+            self.ledger_file().lock().add(
                 Mark {
                     shard: mark.shard,
                     location,
@@ -247,9 +267,49 @@ impl Repair {
                 Instant::now(),
             );
         }
-        self.replicator.ledger().remove(mark, extent);
-        self.replicator.save_ledger().await;
+        self.ledger_file().lock().remove(mark, extent);
+        self.ledger_file().save().await;
         Ok(true)
+    }
+
+    /// Returns the sets of allowed regions in which no member runs.
+    async fn send_records(
+        &self,
+        mark: &Mark,
+        extent: Extent,
+        candidates: &Candidates,
+    ) -> Result<BTreeSet<Vec<String>>, RepairError> {
+        let mut transfer = Transfer::new(&self.replicator, candidates.clone());
+        if let Shard::Origin(origin) = mark.shard {
+            transfer.send_origin(origin, extent.since).await?;
+        } else {
+            transfer.send_waiting_for_postgres().await?;
+        }
+        if transfer.records > 0 {
+            tracing::info!(records = transfer.records, replicas = ?transfer.replicas, "call records have a second copy again");
+        }
+        Ok(transfer.unplaced)
+    }
+
+    fn has_last_recordings(&self, recordings: &RecordingCopies) -> bool {
+        let candidates = self.replicator.candidates();
+        // Files take long, so a hand-over may end before it has sent those whose replica is down or stops too.
+        let is_stopping = self.replicator.peers.is_stopping();
+        let is_up = |node: u64| {
+            candidates
+                .get(node)
+                .is_some_and(|member| member.availability == Availability::Up)
+        };
+        let is_last = |location: &Location| {
+            self.is_lost(location, &candidates)
+                || matches!(location, Location::Replica { node, .. } if is_stopping && !is_up(*node))
+        };
+        recordings.has_unmarked_files()
+            || self
+                .ledger_file()
+                .lock()
+                .marks()
+                .any(|(mark, _)| is_last(&mark.location))
     }
 }
 
@@ -272,10 +332,16 @@ impl History {
 
 impl ReplicatedData for Repair {
     fn content(&self) -> Content {
-        Content::CallRecords
+        match self.recordings {
+            Some(_) => Content::Recordings,
+            None => Content::CallRecords,
+        }
     }
 
     fn has_last_copies(&self) -> bool {
+        if let Some(recordings) = &self.recordings {
+            return self.has_last_recordings(recordings);
+        }
         let state = self.replicator.store().progress.state();
         let positions = state.positions;
         let candidates = self.replicator.candidates();
@@ -283,15 +349,15 @@ impl ReplicatedData for Repair {
             |mark: &Mark| mark.shard != Shard::ForPostgres || positions.postgres < positions.head;
         (state.is_copying_stalled && positions.copied < positions.head)
             || self
-                .replicator
-                .ledger()
+                .ledger_file()
+                .lock()
                 .marks()
                 .any(|(mark, _)| is_needed(mark) && self.is_lost(&mark.location, &candidates))
     }
 
     fn replicas(&self) -> BTreeSet<u64> {
-        self.replicator
-            .ledger()
+        self.ledger_file()
+            .lock()
             .marks()
             .filter_map(|(mark, _)| match mark.location {
                 Location::Replica { database, .. } => Some(database),
@@ -302,9 +368,12 @@ impl ReplicatedData for Repair {
 
     fn hand_over(&self) -> BoxFuture<'_, ()> {
         Box::pin(async {
-            self.replicator.refuse_copies_if_stopping().await;
+            match &self.recordings {
+                Some(recordings) => recordings.flush().await,
+                None => self.replicator.refuse_copies_if_stopping().await,
+            }
             if let Err(error) = self.round(true).await {
-                tracing::warn!(%error, "call records were not handed on");
+                tracing::warn!(%error, "{} were not handed on", self.content().name());
             }
         })
     }

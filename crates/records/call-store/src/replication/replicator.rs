@@ -2,22 +2,19 @@
 //!
 //! The *ledger* (`ledger.rs`) has marks that say where the other copy of this node's records is.
 
-use std::io::{self, ErrorKind};
-use std::path::{Path, PathBuf};
-use std::sync::{Mutex, MutexGuard};
+use std::path::Path;
+use std::sync::MutexGuard;
 use std::time::Instant;
 
-use tandem_membership::nodes::Admission;
 use tandem_model::Residency;
 use tandem_replicas::Candidates;
-use tandem_tasks::lock;
 use tandem_wire::internal as wire;
 use tokio::sync::RwLock;
-use tokio::task::spawn_blocking;
 use tonic::Status;
 
 use super::RecordPeers;
-use super::ledger::{Ledger, Location, Mark, Shard};
+use super::ledger::{Ledger, Location, Shard};
+use super::ledger_file::{LedgerFile, RECORDS_LEDGER};
 use super::split_hours::SplitHours;
 use crate::{CallStore, Copies, database};
 
@@ -26,10 +23,7 @@ pub(super) struct Replicator {
     pub(super) peers: RecordPeers,
     pub(super) copies: Copies,
     pub(super) split_hours: SplitHours,
-    ledger: Mutex<Ledger>,
-    path: PathBuf,
-    /// The version of the ledger on disk. It is locked during a write.
-    saved: tokio::sync::Mutex<Option<u64>>,
+    pub(super) ledger_file: LedgerFile,
     /// Whether other nodes may still leave copies here. It is locked for reading while one is stored and noted.
     takes_copies: RwLock<bool>,
 }
@@ -40,9 +34,7 @@ impl Replicator {
             peers,
             copies,
             split_hours: SplitHours::default(),
-            ledger: Mutex::default(),
-            path: dir.join("replicas.json"),
-            saved: tokio::sync::Mutex::default(),
+            ledger_file: LedgerFile::new(dir.join(RECORDS_LEDGER)),
             takes_copies: RwLock::new(true),
         }
     }
@@ -56,41 +48,18 @@ impl Replicator {
     }
 
     pub(super) fn ledger(&self) -> MutexGuard<'_, Ledger> {
-        lock(&self.ledger)
+        self.ledger_file.lock()
     }
 
     /// Loads the ledger. Without a readable file, all records count as not copied. That is so for a node that has run
     /// alone until now.
     pub(super) async fn read_ledger(&self) {
-        let now = Instant::now();
-        let read = tokio::fs::read(&self.path)
-            .await
-            .and_then(|bytes| Ok(Ledger::decode(&bytes, now)?));
-        match read {
-            Ok(ledger) => {
-                *self.ledger() = ledger;
-                *self.saved.lock().await = Some(0);
+        if !self.ledger_file.load().await {
+            let origins = self.store().read_local_now(database::origins).await;
+            for origin in origins.unwrap_or_else(|_| vec![self.store().origin()]) {
+                self.ledger().add_uncopied(Shard::Origin(origin));
             }
-            Err(error) => {
-                if error.kind() != ErrorKind::NotFound {
-                    tracing::error!(%error, "records/replicas.json cannot be read: all call records are copied again");
-                }
-                let origins = self.store().read_local_now(database::origins).await;
-                for origin in origins.unwrap_or_else(|_| vec![self.store().origin()]) {
-                    let location = Location::Nowhere {
-                        residency: Vec::new(),
-                    };
-                    self.ledger().add(
-                        Mark {
-                            shard: Shard::Origin(origin),
-                            location,
-                        },
-                        0,
-                        now,
-                    );
-                }
-                self.save_ledger().await;
-            }
+            self.ledger_file.save().await;
         }
         // The last process may have used several replicas in this hour.
         self.split_hours.split();
@@ -129,8 +98,7 @@ impl Replicator {
 
     /// A node that shuts down hands its records on once, so later copies must go to another member.
     pub(super) async fn refuse_copies_if_stopping(&self) {
-        let admission = *self.peers.nodes().watch_admission().borrow();
-        if admission == Admission::ShuttingDown {
+        if self.peers.is_stopping() {
             *self.takes_copies.write().await = false;
         }
     }
@@ -154,37 +122,16 @@ impl Replicator {
             .into_iter()
             .chain([Shard::Origin(self.store().origin())])
         {
-            let location = Location::Nowhere {
-                residency: Vec::new(),
-            };
-            self.ledger()
-                .add(Mark { shard, location }, 0, Instant::now());
+            self.ledger().add_uncopied(shard);
         }
-        self.save_ledger().await;
+        self.ledger_file.save().await;
     }
 
     async fn note(&self, entries: &[wire::RecordEntry], location: &Location) {
         let has_postgres = self.store().databases.has_postgres();
         self.ledger()
             .note(entries, location, has_postgres, Instant::now());
-        self.save_ledger().await;
-    }
-
-    /// Writes the ledger if it has changed. After a failure the marks stay in memory, and the next save tries again.
-    pub(super) async fn save_ledger(&self) {
-        let mut saved = self.saved.lock().await;
-        let version = self.ledger().version();
-        if *saved == Some(version) {
-            return;
-        }
-        let bytes = self.ledger().encode();
-        let path = self.path.clone();
-        let written = spawn_blocking(move || tandem_disk::replace(&path, &bytes)).await;
-        match written.unwrap_or_else(|panic| Err(io::Error::from(panic))) {
-            Ok(()) => *saved = Some(version),
-            // The outbox is on the same disk, and reports its failure.
-            Err(error) => tracing::debug!(%error, "records/replicas.json cannot be written"),
-        }
+        self.ledger_file.save().await;
     }
 }
 

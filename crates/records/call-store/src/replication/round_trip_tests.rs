@@ -8,7 +8,7 @@ use super::ledger::{Ledger, Location, Mark, Shard};
 
 samples! { s,
     struct Mark { shard, location }
-    enum Shard { Origin(s.any()), ForPostgres }
+    enum Shard { Origin(s.any()), ForPostgres, Recordings }
     enum Location { Replica { node, database }, Nowhere { residency } }
 }
 

@@ -7,11 +7,12 @@ use tandem_model::{CallId, ProjectId};
 use tandem_peers::{Sender, upgrade};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::records_server;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response, Status, Streaming};
 
 use super::RecordPeers;
 use super::feed::CallFeed;
 use super::ledger::Location;
+use super::recording_copies::RecordingCopies;
 use super::replicator::Replicator;
 use super::stats::{copied_stats, own_stats};
 use crate::Scope;
@@ -20,16 +21,25 @@ use crate::Scope;
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Serves `tandem.internal.v1.Records`.
-pub struct RecordsService(Weak<Replicator>);
+pub struct RecordsService {
+    replicator: Weak<Replicator>,
+    recordings: Weak<RecordingCopies>,
+}
 
 impl RecordsService {
-    pub(super) fn new(replicator: &Arc<Replicator>) -> Self {
-        Self(Arc::downgrade(replicator))
+    pub(super) fn new(
+        replicator: &Arc<Replicator>,
+        recordings: Option<&Arc<RecordingCopies>>,
+    ) -> Self {
+        Self {
+            replicator: Arc::downgrade(replicator),
+            recordings: recordings.map(Arc::downgrade).unwrap_or_default(),
+        }
     }
 
     /// A customer's reads wait for that customer's turns.
     fn feed(&self, project: Option<ProjectId>) -> Result<CallFeed, Status> {
-        let store = upgrade(&self.0)?
+        let store = upgrade(&self.replicator)?
             .store()
             .of_project(project.unwrap_or_default());
         Ok(CallFeed::from_store(store))
@@ -41,7 +51,7 @@ impl records_server::Records for RecordsService {
         &self,
         request: Request<wire::CopyRecordsRequest>,
     ) -> Result<Response<wire::CopyRecordsReply>, Status> {
-        let replicator = upgrade(&self.0)?;
+        let replicator = upgrade(&self.replicator)?;
         let node = Sender::of(&request)?.node;
         let wire::CopyRecordsRequest { entries, database } = request.into_inner();
         if !entries.is_empty() {
@@ -56,23 +66,31 @@ impl records_server::Records for RecordsService {
 
     async fn copy_recording(
         &self,
-        _: Request<tonic::Streaming<wire::RecordingPart>>,
+        request: Request<Streaming<wire::RecordingPart>>,
     ) -> Result<Response<wire::CopyRecordsReply>, Status> {
-        Err(Status::unavailable("this node takes no recordings yet"))
+        let database = upgrade(&self.replicator)?.store().origin();
+        let node = Sender::of(&request)?.node;
+        upgrade(&self.recordings)?
+            .keep(node, request.into_inner())
+            .await?;
+        Ok(Response::new(wire::CopyRecordsReply { database }))
     }
 
     async fn delete_recordings(
         &self,
         request: Request<wire::RecordingIds>,
     ) -> Result<Response<wire::RecordingIds>, Status> {
-        Ok(Response::new(request.into_inner()))
+        let ids = upgrade(&self.recordings)?
+            .delete(request.into_inner().ids)
+            .await;
+        Ok(Response::new(wire::RecordingIds { ids }))
     }
 
     async fn known(
         &self,
         request: Request<wire::KnownCalls>,
     ) -> Result<Response<wire::KnownCalls>, Status> {
-        let peers = &upgrade(&self.0)?.peers;
+        let peers = &upgrade(&self.replicator)?.peers;
         let keys = request.into_inner().calls;
         // Keys without a start are those of `RecordPeers::unfinished_at_others`.
         let calls = if keys.iter().all(|key| key.started_unix_nanos == 0) {
@@ -88,7 +106,7 @@ impl records_server::Records for RecordsService {
         request: Request<wire::StatsRequest>,
     ) -> Result<Response<wire::StatsReply>, Status> {
         Ok(Response::new(
-            own_stats(upgrade(&self.0)?.store(), request.into_inner()).await,
+            own_stats(upgrade(&self.replicator)?.store(), request.into_inner()).await,
         ))
     }
 
@@ -96,7 +114,7 @@ impl records_server::Records for RecordsService {
         &self,
         request: Request<wire::CopiedStatsRequest>,
     ) -> Result<Response<wire::StoredStats>, Status> {
-        copied_stats(upgrade(&self.0)?.store(), request.into_inner())
+        copied_stats(upgrade(&self.replicator)?.store(), request.into_inner())
             .await
             .map(Response::new)
             .map_err(|error| Status::unavailable(error.to_string()))

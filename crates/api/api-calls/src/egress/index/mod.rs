@@ -9,12 +9,14 @@
 
 mod backup;
 mod calls;
+mod deletions;
 mod found;
 mod orphans;
 mod selection;
 mod stored;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_api_base::context::Context;
@@ -23,15 +25,19 @@ use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_call_store::{CallStore, RecordingIndex};
 use tandem_control_plane::ControlPlane;
-use tandem_recorder::{Recorder, RecordingId};
+use tandem_model::Timestamp;
+use tandem_recorder::{Recorder, Recording, RecordingId};
+use tandem_replicas::{Content, ReplicaTracker};
 use tandem_wire::internal::{
     FindRecordingsReply, FindRecordingsRequest, RecordingIds, RecordingRow,
 };
 use tokio::time::timeout;
 
 pub use self::calls::{CallRecordings, ErasedRecordings};
+pub(super) use self::deletions::MissedDeletions;
 use self::found::{Entry, merge};
 pub(super) use self::orphans::Orphans;
+use self::orphans::Unlisted;
 pub use self::selection::recorded_call;
 use self::selection::{selects, to_search};
 pub(super) use self::stored::StoredIndex;
@@ -47,6 +53,7 @@ pub struct ClusterIndex {
     forwarder: Forwarder,
     recorder: Recorder,
     index: RecordingIndex,
+    replica_tracker: Arc<ReplicaTracker>,
     origin: u64,
 }
 
@@ -86,6 +93,7 @@ impl ClusterIndex {
             plane: handles.plane.clone(),
             forwarder: handles.forwarder.clone(),
             recorder,
+            replica_tracker: Arc::clone(&handles.replica_tracker),
             origin: store.origin(),
             index: RecordingIndex::new(store),
         }
@@ -120,20 +128,38 @@ impl ClusterIndex {
         Ok(RecordingIds { ids }.into())
     }
 
-    /// [`Self::find_deleted_orphans`] of all nodes that answer.
-    async fn deleted_orphans(&self) -> BTreeSet<String> {
-        let asked = Request::protobuf(&Context::default(), &RecordingIds::default());
-        let method = (ADMIN_SERVICE, "FindDeletedOrphans");
-        let (here, others) = tokio::join!(
-            self.index.deleted_orphans(),
-            self.forwarder.ask_other_nodes(method, &asked)
+    /// Leaves a tombstone for the nodes that have a copy of a deleted recording, and are away.
+    pub(super) async fn note_deletion(&self, recording: &Recording) {
+        if self.plane.cluster().is_none() || !recording.is_finished_on_disk() {
+            return;
+        }
+        // A deletion must work on a full disk too. The recorder also passes it on to the other copy.
+        if let Err(error) = self.index.note_deleted_orphan(recording.id.into()).await {
+            tracing::debug!(recording = %recording.id, %error, "the deletion of a recording cannot be noted");
+        }
+    }
+
+    /// Why a page that reaches back to `since` lacks recordings, in sentences for the operator.
+    pub(super) async fn gaps(
+        &self,
+        absent: &BTreeSet<u64>,
+        unlisted: Unlisted,
+        since: Timestamp,
+    ) -> BTreeSet<String> {
+        let tracker = &self.replica_tracker;
+        let (losses, mut gaps) = tokio::join!(
+            tracker.fetch_losses(Content::Recordings, since),
+            tracker.gaps(Content::Recordings, absent)
         );
-        others
-            .into_iter()
-            .flat_map(Reply::read::<RecordingIds>)
-            .flat_map(|reply| reply.ids)
-            .chain(here)
-            .collect()
+        // The ledger of recordings knows only finished files on disks. The index has all others, and is copied as records are.
+        if gaps.is_empty() && !absent.is_empty() {
+            gaps = tracker.gaps(Content::CallRecords, absent).await;
+            gaps.extend(unlisted.problems);
+            gaps.extend(unlisted.silent_owners.intersection(absent).map(|node| {
+                format!("node {node} has not answered, and has the only copy of some recordings: start it")
+            }));
+        }
+        gaps.into_iter().chain(losses.unwrap_or_default()).collect()
     }
 
     async fn page(&self, room: Option<String>, before: Option<RecordingId>) -> Found {
@@ -198,7 +224,32 @@ impl ClusterIndex {
             origin: one.origin,
             json: one.json,
         });
-        self.reply(rows.collect(), problems)
+        let rows = self.claim_copies(rows.collect()).await;
+        self.reply(rows, problems)
+    }
+
+    /// Both nodes of a copied recording write its one row, so its origin does not say whether this node has the file.
+    /// Returns the rows of the files that it has as its own, and leaves out its own rows of expired copies.
+    async fn claim_copies(&self, rows: Vec<RecordingRow>) -> Vec<RecordingRow> {
+        let doubtful_id = |row: &RecordingRow| {
+            let recording: Recording = serde_json::from_str(&row.json).ok()?;
+            let is_doubtful = row.origin != self.origin || recording.is_copy();
+            (is_doubtful && recording.is_finished_on_disk()).then_some(recording.id)
+        };
+        let ids: Vec<_> = rows.iter().map(doubtful_id).collect();
+        let doubtful = ids.iter().flatten().copied().collect();
+        let present = self.recorder.copies().present(doubtful).await;
+        rows.into_iter()
+            .zip(ids)
+            .filter_map(|(row, id)| match id {
+                Some(id) if present.contains(&id) => Some(RecordingRow {
+                    origin: self.origin,
+                    ..row
+                }),
+                Some(_) if row.origin == self.origin => None,
+                Some(_) | None => Some(row),
+            })
+            .collect()
     }
 
     fn reply(&self, rows: Vec<RecordingRow>, problems: Vec<String>) -> FindRecordingsReply {

@@ -3,6 +3,7 @@
 //! Other nodes know an orphan from a copy of its *entry*, the description of the recording in the index. The deletion
 //! of an orphan is noted, so that its node removes its own entry when it returns.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use tandem_api_base::context::Context;
@@ -10,7 +11,6 @@ use tandem_api_base::forward::other_nodes::is_unknown_call;
 use tandem_api_base::{ApiError, Code};
 use tandem_peers::ClockCheck;
 use tandem_recorder::{FilePart, Filter, ForeignFiles, Recording, RecordingError, RecordingId};
-use tandem_tasks::Backoff;
 use tandem_wire::internal::FindRecordingsRequest;
 
 use super::found::{Entry, Owner};
@@ -19,14 +19,21 @@ use crate::egress::to_wire::recording_failed;
 
 /// The pause between two searches for expired orphans, each of which asks all nodes.
 const EXPIRY_INTERVAL: Duration = Duration::from_secs(300);
-/// The first pause between two searches for deleted orphans. It doubles up to [`EXPIRY_INTERVAL`], because other nodes
-/// may not answer yet just after a start.
-const FIRST_PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
 pub(in crate::egress) struct Orphans {
     index: ClusterIndex,
     files: ForeignFiles,
+}
+
+/// The part of a page that the nodes have not listed themselves.
+#[derive(Default)]
+pub(in crate::egress) struct Unlisted {
+    pub(in crate::egress) orphans: Vec<Recording>,
+    /// The silent members with a recording that no other node serves.
+    pub(super) silent_owners: BTreeSet<u64>,
+    /// Why entries may be missing from the index.
+    pub(super) problems: Vec<String>,
 }
 
 impl Orphans {
@@ -38,20 +45,24 @@ impl Orphans {
     }
 
     /// The orphans that belong on a page of the list. Only the node that a client has asked adds them.
-    pub(in crate::egress) async fn list(
-        &self,
-        context: &Context,
-        filter: Filter,
-    ) -> Vec<Recording> {
+    pub(in crate::egress) async fn list(&self, context: &Context, filter: Filter) -> Unlisted {
+        let mut unlisted = Unlisted::default();
         if context.is_forwarded || filter.only_open {
-            return Vec::new();
+            return unlisted;
         }
         let found = self.index.page(filter.room, filter.before).await;
-        let orphans = found.entries.into_iter().filter(Entry::is_orphan);
-        let recordings = orphans.map(|entry| entry.recording);
-        recordings
-            .filter(|recording| recording.project() == filter.project)
-            .collect()
+        unlisted.problems = found.problems;
+        for entry in found.entries {
+            if entry.recording.project() != filter.project {
+                continue;
+            }
+            if entry.is_orphan() {
+                unlisted.orphans.push(entry.recording);
+            } else if entry.owner == Owner::Silent {
+                unlisted.silent_owners.insert(entry.node_id);
+            }
+        }
+        unlisted
     }
 
     /// Finds an orphan after the request for its recording has failed with `error`.
@@ -95,27 +106,6 @@ impl Orphans {
         let noted = self.index.index.note_deleted_orphan(orphan.id.into()).await;
         noted.map_err(|error| ApiError::new(Code::Unavailable, error.to_string()))?;
         self.index.forget(vec![orphan.id]).await
-    }
-
-    /// Removes this node's entries of the recordings that others have deleted while it was away or cut off. Never returns.
-    pub(in crate::egress) async fn follow_deletions(&self) {
-        let mut backoff = Backoff::new(FIRST_PAUSE, EXPIRY_INTERVAL);
-        loop {
-            // Otherwise all nodes of a cluster that records nothing would keep asking each other.
-            if !self.index.recorder.is_empty().await {
-                self.remove_deleted().await;
-            }
-            backoff.wait().await;
-        }
-    }
-
-    async fn remove_deleted(&self) {
-        let deleted = self.index.deleted_orphans().await;
-        for id in deleted.iter().filter_map(|id| RecordingId::parse(id)) {
-            // Most of these ids belong to other nodes, and are unknown here. After any other error, the next round
-            // tries again.
-            let _ = self.index.recorder.delete(id).await;
-        }
     }
 
     /// Deletes orphans this long after their end. Never returns.
