@@ -175,7 +175,11 @@ fn restore_keeps_secrets_and_history() {
     done(&tandem(dir, http(1), &["cluster", "join", &url]));
     // The second node can give a backup once it has fetched the journal.
     let second = until("the second node creates a backup", || {
-        let taken = tandem(dir, http(2), &["backup", "second", "--json"]);
+        let taken = tandem(
+            dir,
+            http(2),
+            &["backup", "second", "--no-records", "--json"],
+        );
         let taken: Value = serde_json::from_slice(&taken.stdout).ok()?;
         (taken["revision"].as_u64()? >= 33).then_some(taken)
     });

@@ -355,9 +355,10 @@ fn recordings_in_a_bucket_outlive_their_node() {
     until("the call has its recordings", || {
         (recordings_of(third, "+15550111") == json!(ids)).then_some(())
     });
-    // Only an orderly stop waits for the copies. The file of the call's own recording is on the node's disk.
+    // Only an orderly stop waits for the copies. The call's own recording has no bucket, and a second node has its file.
     cluster.stop(0);
-    assert_eq!(complete(third, 3), ids[1..]);
+    assert_eq!(complete(third, 4), ids);
+    expect_wav(third, &ids[0]);
     expect_wav(third, &ids[1]);
     ask(
         third,
@@ -365,7 +366,7 @@ fn recordings_in_a_bucket_outlive_their_node() {
         &json!({"egress_id": ids[1]}),
     );
     assert_eq!(store.count(), 2);
-    assert_eq!(complete(third, 2), ids[2..]);
+    assert!(!complete(third, 3).contains(&ids[1]));
 
     let refused = erase(third, "+15550111");
     assert!(
@@ -374,11 +375,10 @@ fn recordings_in_a_bucket_outlive_their_node() {
     );
     assert_eq!(calls(third, "+15550111").len(), 1);
 
-    // The node returns with its own recording, and learns that one of the others is gone.
+    // The node returns, and learns that its own recording and one of the others are gone.
     cluster.restart(0);
-    let remaining = [ids[0].clone(), ids[2].clone(), ids[3].clone()];
-    until("the deleted recording is not listed again", || {
-        (complete(first, 3) == remaining).then_some(())
+    until("the deleted recordings are not listed again", || {
+        (complete(first, 2) == ids[2..]).then_some(())
     });
     cluster.stop(0);
 

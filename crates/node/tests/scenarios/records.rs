@@ -1,5 +1,6 @@
 //! Stored calls, as an operator searches, exports, counts and erases them.
 
+mod backup;
 mod cluster;
 mod export;
 mod feed;

@@ -6,6 +6,7 @@ mod impostors;
 mod join_secrets;
 mod key_limits;
 mod promotion;
+mod recording_copies;
 mod refusals;
 mod removal;
 mod replacement;

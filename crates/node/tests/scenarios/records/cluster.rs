@@ -74,7 +74,7 @@ fn record_survives_its_node_and_counts_once() {
     cluster.kill(2);
     assert!(listed(&cluster, 0).is_empty());
     assert_eq!(column(&feed(&cluster, 1, &cursor), "kind"), ["erased"]);
-    assert_eq!(cluster.try_tandem(0, &erase).status.code(), Some(1));
+    assert_eq!(cluster.try_tandem(0, &erase).status.code(), Some(4));
 }
 
 /// The estimate is written while the call's gateway is away, and no copy of either record reaches the other node.
