@@ -401,6 +401,10 @@ reasons! {
     TlsNotSpoken = "tls-not-spoken", Carrier, "The provider's port does not speak TLS.", "Check the port and the transport of the trunk. TLS usually has port 5061.";
     /// The called server has accepted the connection, but has not completed the handshake.
     TlsNoResponse = "tls-no-response", Carrier, "The provider has closed the connection during the TLS handshake, or has let it time out.", "Check that the port speaks TLS, and that the provider allows this gateway's address.";
+    /// A part of the call is missing from its recordings.
+    RecordingInterrupted = "recording-interrupted", Node, "A recording of the call has failed, or could not continue after a failover or a restart.", "Look at the error of the call's recordings, and at the node's log. Start the recording of a browser's or an agent's single track again.";
+    /// The call has moved out of a room with a requested recording.
+    RecordingLeftBehind = "recording-left-behind", Nobody, "The call has left a room that an API client was recording. That recording does not follow it.", "Start a recording in the next room, or set sip.recording, which follows the call.";
 }
 
 impl ReasonCode {

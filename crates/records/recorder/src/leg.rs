@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use tandem_audio::{SpeechDetector, VoiceDetector, level_below};
 use tandem_model::{CallId, Residency, RoomName, StreamSides};
-use tandem_rooms::RecorderSink as _;
+use tandem_rooms::{RecorderChange, RecorderSink as _};
 use tandem_rtp_io::{FrameSink, LegId, Media, SampleSink, StreamAudio, TapSide};
 use tandem_tasks::lock;
 
@@ -125,10 +125,20 @@ impl LegRecording {
         self.id
     }
 
-    /// Whether keys or an API client have paused it.
+    /// Calls `notify` on any thread when an API client has paused or resumed the recording. It must not block.
+    pub fn on_request(&self, notify: impl Fn() + Send + Sync + 'static) {
+        self.participant.on_request.get_or_init(|| Box::new(notify));
+    }
+
+    /// The pause or resumption by keys or an API client since the last call. It is in effect already.
     #[must_use]
-    pub fn is_paused(&self) -> bool {
-        self.participant.state().is_paused
+    pub fn take_change(&self) -> Option<RecorderChange> {
+        self.participant.take_change()
+    }
+
+    /// Follows the pause of the call. Does nothing while [`Self::take_change`] has a result.
+    pub fn set_paused(&self, is_paused: bool) {
+        self.participant.set_paused(is_paused);
     }
 
     /// Whether an API client or a fault has ended it.

@@ -1,13 +1,13 @@
 //! The hidden participant through which a recording hears its room. It puts each *voice*, the audio of one track, into
 //! the channels that the `Layout` chooses, and follows the DTMF digits that pause and resume the recording.
 
-use std::sync::{Mutex, MutexGuard};
+use std::sync::{Mutex, MutexGuard, OnceLock};
 use std::time::Instant;
 
 use tandem_model::{ParticipantSid, Residency, TrackId};
 use tandem_rooms::{
-    ParticipantInfo, ParticipantKind, ParticipantSink, RecorderSink, RoomEvent, RoomUpdate,
-    VoiceSource,
+    ParticipantInfo, ParticipantKind, ParticipantSink, RecorderChange, RecorderSink, RoomEvent,
+    RoomUpdate, VoiceSource,
 };
 use tandem_tasks::lock;
 use tokio::sync::Notify;
@@ -83,6 +83,8 @@ pub(crate) struct Participant {
     state: Mutex<State>,
     /// Wakes the task that writes the recording after a pause, a resumption or the end.
     pub(crate) changed: Notify,
+    /// Tells the gateway of a leg's recording that [`RecorderSink::take_change`] has a result.
+    pub(crate) on_request: OnceLock<Box<dyn Fn() + Send + Sync>>,
 }
 
 pub(crate) struct State {
@@ -90,6 +92,10 @@ pub(crate) struct State {
     pub(crate) is_paused: bool,
     /// Whether DTMF keys caused the pause. A recording of the same room that starts meanwhile then starts paused too.
     is_paused_by_keys: bool,
+    /// A pause or resumption that is in effect, but that the room or the gateway has yet to take.
+    change: Option<RecorderChange>,
+    /// Whether the recording ends because this process stops, so that the next one continues it.
+    pub(crate) is_interrupted: bool,
     pub(crate) ended_at: Option<Instant>,
     /// Only for [`Layout::Track`]; `None` until it is known.
     pub(crate) is_track_muted: Option<bool>,
@@ -97,6 +103,18 @@ pub(crate) struct State {
     pub(crate) residency: Option<Residency>,
     /// The last keys, if they are the beginning of the sequence that pauses or resumes.
     pressed: String,
+}
+
+impl State {
+    fn request_pause(&mut self, is_paused: bool) {
+        self.is_paused = is_paused;
+        self.is_paused_by_keys &= is_paused;
+        self.change = Some(if is_paused {
+            RecorderChange::Pause
+        } else {
+            RecorderChange::Resume
+        });
+    }
 }
 
 impl Participant {
@@ -110,6 +128,8 @@ impl Participant {
             timeline: Timeline::new(start),
             is_paused: is_paused_by_keys,
             is_paused_by_keys,
+            change: is_paused_by_keys.then_some(RecorderChange::Pause),
+            is_interrupted: false,
             ended_at: None,
             is_track_muted: None,
             residency: None,
@@ -120,6 +140,7 @@ impl Participant {
             keys,
             state: Mutex::new(state),
             changed: Notify::new(),
+            on_request: OnceLock::new(),
         }
     }
 
@@ -127,11 +148,21 @@ impl Participant {
         lock(&self.state)
     }
 
-    pub(crate) fn set_paused(&self, is_paused: bool) {
-        let mut state = self.state();
-        state.is_paused = is_paused;
-        state.is_paused_by_keys &= is_paused;
+    /// Pauses or resumes the recording of a leg at once, and tells its gateway.
+    pub(crate) fn request_pause(&self, is_paused: bool) {
+        self.state().request_pause(is_paused);
         self.changed.notify_one();
+        if let Some(notify) = self.on_request.get() {
+            notify();
+        }
+    }
+
+    /// Ends the recording at this process only.
+    pub(crate) fn interrupt(&self) {
+        let mut state = self.state();
+        state.is_interrupted = state.ended_at.is_none();
+        drop(state);
+        self.end();
     }
 
     pub(crate) fn is_paused_by_keys(&self) -> bool {
@@ -162,8 +193,9 @@ impl Participant {
         }
         if !sequence.is_empty() && state.pressed == *sequence {
             state.pressed.clear();
-            state.is_paused = !state.is_paused;
-            state.is_paused_by_keys = state.is_paused;
+            let is_paused = !state.is_paused;
+            state.request_pause(is_paused);
+            state.is_paused_by_keys = is_paused;
             self.changed.notify_one();
         }
     }
@@ -195,9 +227,18 @@ impl RecorderSink for Participant {
         }
     }
 
-    fn is_paused(&self) -> bool {
-        let state = self.state();
-        state.is_paused && state.ended_at.is_none()
+    fn set_paused(&self, is_paused: bool) {
+        let mut state = self.state();
+        // A change that has not been taken is newer than this decision.
+        if state.change.is_none() && state.is_paused != is_paused {
+            state.is_paused = is_paused;
+            state.is_paused_by_keys &= is_paused;
+            self.changed.notify_one();
+        }
+    }
+
+    fn take_change(&self) -> Option<RecorderChange> {
+        self.state().change.take()
     }
 
     fn end(&self) {

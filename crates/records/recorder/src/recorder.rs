@@ -13,7 +13,8 @@ use futures::StreamExt as _;
 use tandem_model::{CallId, ProjectId, RoomName, Timestamp};
 use tandem_peers::ClockCheck;
 use tandem_rooms::{
-    ChangedCall, ChangedCalls, Halt, ParticipantHandle, RecorderSink as _, Rooms, Subject,
+    ChangedCall, ChangedCalls, ParticipantHandle, RecorderChange, RecorderSink as _,
+    RecordingRequest, Rooms, Subject,
 };
 use tandem_rtp_io::Media;
 use tandem_tasks::{TaskGroup, catch_panic, lock};
@@ -94,20 +95,17 @@ impl Recorder {
         (recorder.clone(), RecorderOwner { recorder, sessions })
     }
 
-    /// Records from now on, without waiting for the disk.
+    /// Records from now on, without waiting for the disk. The room decides whether the recording begins paused. It keeps
+    /// `origin`, the request of an API client, for its next node.
     ///
     /// # Errors
     /// [`RecordingError::NoRoom`], [`RecordingError::Limit`] and [`RecordingError::Busy`].
-    pub fn start(&self, request: Request) -> Result<RecordingId, RecordingError> {
-        Ok(self.begin(request, false, None)?.0)
-    }
-
-    /// [`Self::start`] for a room that has come from another node during a pause. Keys or an API client end the pause.
-    ///
-    /// # Errors
-    /// As [`Self::start`].
-    pub fn start_paused(&self, request: Request) -> Result<RecordingId, RecordingError> {
-        Ok(self.begin(request, true, None)?.0)
+    pub fn start(
+        &self,
+        request: Request,
+        origin: Option<RecordingRequest>,
+    ) -> Result<RecordingId, RecordingError> {
+        Ok(self.begin(request, origin, None)?.0)
     }
 
     /// Records the leg of a call of this node, until the result is dropped.
@@ -142,7 +140,7 @@ impl Recorder {
             socket: None,
             labels: leg.labels.clone(),
         };
-        let (id, participant) = self.begin(request, leg.is_paused, Some(leg))?;
+        let (id, participant) = self.begin(request, None, Some(leg))?;
         Ok(LegRecording::new(id, participant, leg, sample_rate, media))
     }
 
@@ -150,7 +148,7 @@ impl Recorder {
     fn begin(
         &self,
         request: Request,
-        is_paused: bool,
+        origin: Option<RecordingRequest>,
         leg: Option<&LegRequest>,
     ) -> Result<(RecordingId, Arc<Participant>), RecordingError> {
         let archive = Arc::clone(&self.archive);
@@ -177,10 +175,9 @@ impl Recorder {
             return Err(RecordingError::Busy);
         };
         // A recording that begins during a pause must not catch the card number that the pause is for.
-        let is_paused = is_paused
-            || live
-                .values()
-                .any(|other| other.room == request.room && other.participant.is_paused_by_keys());
+        let is_paused = live
+            .values()
+            .any(|other| other.room == request.room && other.participant.is_paused_by_keys());
         let participant = Arc::new(Participant::new(
             request.layout.clone(),
             archive.config.pause_keys.clone(),
@@ -188,12 +185,13 @@ impl Recorder {
             is_paused,
         ));
         participant.state().residency = leg.map(|leg| leg.residency.clone());
+        participant.state().is_paused |= leg.is_some_and(|leg| leg.is_paused);
         let handle = match leg {
             Some(_) => None,
-            None => Some(self.join(id, &request, &participant, unix_nanos)?),
+            None => Some(self.join(id, &request, origin, &participant, unix_nanos)?),
         };
         let sid = handle.as_ref().map(|handle| handle.participant.as_str());
-        tracing::debug!(recording = %id, participant = sid, is_paused, "a recording begins");
+        tracing::debug!(recording = %id, participant = sid, "a recording begins");
         let bucket_location = archive.config.location_of(request.bucket.as_ref()).cloned();
         let store = match request.socket {
             // A streamed recording has no file; `is_streamed` says so.
@@ -255,6 +253,7 @@ impl Recorder {
         &self,
         id: RecordingId,
         request: &Request,
+        origin: Option<RecordingRequest>,
         participant: &Arc<Participant>,
         unix_nanos: u64,
     ) -> Result<ParticipantHandle, RecordingError> {
@@ -263,6 +262,7 @@ impl Recorder {
             &request.room,
             &identity,
             request.subject.clone(),
+            origin,
             participant.clone(),
             Timestamp { unix_nanos },
         );
@@ -270,12 +270,6 @@ impl Recorder {
             tracing::debug!(recording = %id, "a recording was refused: its room has ended");
             return Err(RecordingError::NoRoom);
         };
-        if participant.is_paused() {
-            // No request waits for this change.
-            let _ = self
-                .rooms
-                .set_halt(&request.room, &identity, Some(Halt::Paused));
-        }
         Ok(handle)
     }
 
@@ -322,25 +316,39 @@ impl Recorder {
     pub async fn stop(&self, id: RecordingId) -> Result<(Recording, ChangedCalls), RecordingError> {
         let participant = self.participant(id).await?;
         // First, because an ended recorder leaves its room.
-        let calls = self.set_halt(id, Some(Halt::Stopped));
+        let calls = self.change(id, RecorderChange::Stop)?;
         participant.end();
         tracing::debug!(recording = %id, "a recording is stopped on request");
         Ok((self.ended(id).await?, calls))
     }
 
-    /// Tells the room that the recording is paused or stopped, or with `None` that it runs again.
-    fn set_halt(&self, id: RecordingId, halt: Option<Halt>) -> ChangedCalls {
-        let live = self.live().get(&id).cloned();
-        match live {
-            None => ChangedCalls::default(),
-            // The gateway reads the state of a leg's recording whenever it saves the call.
-            Some(Live { call: Some(id), .. }) => ChangedCalls(vec![ChangedCall {
-                id,
-                gateway: None,
-                version: Some(0),
-            }]),
-            Some(live) => self.rooms.set_halt(&live.room, &id.to_string(), halt),
+    /// Passes a request to the room of a recording, or to the gateway of its leg.
+    fn change(
+        &self,
+        id: RecordingId,
+        change: RecorderChange,
+    ) -> Result<ChangedCalls, RecordingError> {
+        let live = self.live().get(&id).cloned().ok_or(RecordingError::Ended)?;
+        let Some(call) = live.call else {
+            let calls = self
+                .rooms
+                .change_recorder(&live.room, &id.to_string(), change);
+            // The client must repeat its request for the recording that continues this one.
+            return calls.ok_or_else(|| {
+                live.participant.end();
+                RecordingError::Ended
+            });
+        };
+        if change != RecorderChange::Stop {
+            live.participant
+                .request_pause(change == RecorderChange::Pause);
         }
+        // The gateway reads the state of a leg's recording whenever it saves the call.
+        Ok(ChangedCalls(vec![ChangedCall {
+            id: call,
+            gateway: None,
+            version: Some(0),
+        }]))
     }
 
     /// Pauses or resumes a recording. `Self::list` shows the new status only once the session has saved it.
@@ -352,8 +360,15 @@ impl Recorder {
         id: RecordingId,
         is_paused: bool,
     ) -> Result<(Recording, ChangedCalls), RecordingError> {
-        self.participant(id).await?.set_paused(is_paused);
-        let calls = self.set_halt(id, is_paused.then_some(Halt::Paused));
+        let participant = self.participant(id).await?;
+        let change = if is_paused {
+            RecorderChange::Pause
+        } else {
+            RecorderChange::Resume
+        };
+        let calls = self.change(id, change)?;
+        // Another recording may keep the call paused.
+        let is_paused = participant.state().is_paused;
         let recording = self.get(id).await?;
         let status = if is_paused {
             Status::Paused
@@ -496,7 +511,7 @@ impl RecorderOwner {
             tokio::select! {
                 () = &mut stop, if !self.sessions.is_closed() => {
                     self.sessions.close();
-                    self.recorder.live().values().for_each(|live| live.participant.end());
+                    self.recorder.live().values().for_each(|live| live.participant.interrupt());
                 }
                 Some(session) = self.sessions.recv() => drop(sessions.spawn(run_session(session))),
                 Some(ended) = sessions.join_next() => {

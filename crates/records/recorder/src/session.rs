@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use tandem_model::{ReasonCode, Region, Residency, RoomName, SocketUrl};
-use tandem_rooms::{ParticipantHandle, RecorderSink as _, Rooms};
+use tandem_rooms::{Departure, ParticipantHandle, RecorderSink as _, Rooms};
 use tandem_tasks::coarse_deadline;
 use tokio::sync::watch;
 
@@ -70,7 +70,17 @@ impl Session {
     pub(crate) async fn end(self, mut recording: Recording) -> Recording {
         self.participant.end();
         if let Some(handle) = &self.handle {
-            self.rooms.leave(handle);
+            // The server of a WebSocket belongs to the application, which gets the error.
+            if recording.error.is_some() && self.socket.is_none() {
+                self.rooms
+                    .report_fault(&self.room, ReasonCode::RecordingInterrupted);
+            }
+            let reason = if self.participant.state().is_interrupted {
+                Departure::Shutdown
+            } else {
+                Departure::Left
+            };
+            self.rooms.depart(handle, reason);
         }
         if self.participant.state().timeline.has_dropped() {
             recording

@@ -12,6 +12,8 @@ pub(crate) struct CallFeatures {
     pub(crate) conference_role: Option<ConferenceRole>,
     pub(crate) is_accepted: bool,
     pub(crate) requests_recording: bool,
+    pub(crate) is_recording_paused: bool,
+    pub(crate) is_recording_stopped: bool,
 }
 
 impl CallFeatures {
@@ -25,6 +27,8 @@ impl CallFeatures {
                 attribute::CONFERENCE => features.conference_role = ConferenceRole::of(attributes),
                 attribute::ACCEPTED => features.is_accepted = true,
                 attribute::RECORDING => features.requests_recording = &**value == "true",
+                attribute::RECORDING_PAUSED => features.is_recording_paused = true,
+                attribute::RECORDING_STOPPED => features.is_recording_stopped = true,
                 _ => {}
             }
         }

@@ -1,4 +1,4 @@
-//! Automatic recordings that somebody has paused or stopped.
+//! Recordings that are paused or stopped.
 //!
 //! A *halt* is such a pause or stop. The *subject* of a recording is the thing that it records: the room, a
 //! participant, a track or a call. Halts are saved with the room, so that a recording does not start again when the
@@ -13,7 +13,7 @@ pub enum Halt {
     Stopped,
 }
 
-/// The halted recordings of a room. Each key is a name for the subject that stays the same in every instance of the
+/// The halted recordings of a room. Each key is a name for the subject or the request that stays the same in every instance of the
 /// room.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct HaltedRecordings(BTreeMap<Box<str>, Halt>);
@@ -57,6 +57,15 @@ impl HaltedRecordings {
 
     pub(crate) fn remove(&mut self, subject: &str) {
         self.0.remove(subject);
+    }
+
+    /// Ends a pause, but no stop. Returns whether there was one.
+    pub(crate) fn resume(&mut self, subject: &str) -> bool {
+        let is_paused = self.get(subject) == Some(Halt::Paused);
+        if is_paused {
+            self.remove(subject);
+        }
+        is_paused
     }
 
     pub(crate) fn retain(&mut self, is_kept: impl Fn(&str) -> bool) {

@@ -22,6 +22,7 @@ mod output;
 mod participant;
 mod playback_rate;
 mod profile;
+mod recording_request;
 mod room;
 mod saved;
 mod timeouts;
@@ -39,10 +40,11 @@ pub use metadata::{MetadataLimit, config_bytes, description_bytes};
 pub use output::{MediaPath, Notification, Output};
 pub use playback_rate::PlaybackRate;
 pub use profile::{ClientFeatures, ParticipantKind, Permissions, Profile, Publishing, Reception};
+pub use recording_request::RecordingRequest;
 pub use room::{
     BRIDGE_TIMEOUT, FAILED_AGENT_TIMEOUT, JoinError, MAX_TRACKS, NO_WORKER_TIMEOUT,
-    ParticipantChange, PublishError, Room, Subject, SubscribeError, UnknownParticipant,
-    UnknownTrack,
+    ParticipantChange, PublishError, RecorderState, Room, Subject, SubscribeError,
+    UnknownParticipant, UnknownTrack,
 };
 pub use saved::{Restrictions, SavedParticipant, SavedRoom};
 pub use timeouts::Timeouts;

@@ -16,7 +16,7 @@ use crate::call_features::CallFeatures;
 use crate::output::Outputs;
 use crate::track::Track;
 use crate::{
-    Audience, MediaPath, Notification, Output, ParticipantInfo, ParticipantKind, Permissions,
+    Audience, Halt, MediaPath, Notification, Output, ParticipantInfo, ParticipantKind, Permissions,
     Profile, Reception, Restrictions, TrackInfo, TrackKind, TrackSource,
 };
 
@@ -296,6 +296,14 @@ impl Participant {
         self.features.requests_recording
     }
 
+    /// Whether this is a call whose recording is paused or stopped. A call can be both.
+    pub(crate) fn has_halt(&self, halt: Halt) -> bool {
+        self.call_features().is_some_and(|features| match halt {
+            Halt::Paused => features.is_recording_paused,
+            Halt::Stopped => features.is_recording_stopped,
+        })
+    }
+
     pub(crate) fn attribute(&self, name: &str) -> Option<&str> {
         self.profile.attributes.get(name).map(AsRef::as_ref)
     }
@@ -375,6 +383,14 @@ impl Participant {
             }
         }
         self.features = CallFeatures::of(attributes);
+    }
+
+    pub(crate) fn set_halt(&mut self, halt: Halt, is_set: bool) {
+        let name = match halt {
+            Halt::Paused => attribute::RECORDING_PAUSED,
+            Halt::Stopped => attribute::RECORDING_STOPPED,
+        };
+        self.merge_attributes(&[(name, if is_set { "true" } else { "" })]);
     }
 
     /// Empty texts change nothing.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use tandem_model::{Residency, RoomConfig, RoomSid, Timestamp};
 
-use crate::{Dispatch, HaltedRecordings, JobRecord, Permissions};
+use crate::{Dispatch, HaltedRecordings, JobRecord, Permissions, RecordingRequest};
 
 /// The mute and the permissions of a caller or a stream. By default, nothing is forbidden.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -36,6 +36,8 @@ pub struct SavedRoom {
     pub residency: Residency,
     pub dispatches: Vec<Arc<Dispatch>>,
     pub jobs: Vec<JobRecord>,
+    /// The recordings that API clients have started. Automatic ones follow from `config` and from the callers.
+    pub recordings: Vec<RecordingRequest>,
     pub halted_recordings: HaltedRecordings,
 }
 
@@ -51,7 +53,8 @@ impl SavedRoom {
                 .map(|(name, value)| name.len() + value.len())
                 .chain([agent.agent_name.len(), agent.metadata.len()])
         });
-        self.config.metadata.len() + of_agents.sum::<usize>()
+        let of_recordings = self.recordings.iter().map(|one| one.message.len());
+        self.config.metadata.len() + of_agents.chain(of_recordings).sum::<usize>()
     }
 
     /// The part that the agent of a job may know: that job and its dispatch. `None` if the room has no such job.
@@ -69,6 +72,7 @@ impl SavedRoom {
             residency: self.residency.clone(),
             dispatches: vec![Arc::clone(dispatch)],
             jobs: vec![job.clone()],
+            recordings: Vec::new(),
             halted_recordings: HaltedRecordings::default(),
         })
     }

@@ -19,9 +19,9 @@ use tandem_model::{
     attribute,
 };
 use tandem_room::{
-    ClientFeatures, Departure, Halt, JoinError, Notification, Output, ParticipantInfo,
-    ParticipantKind, Permissions, Profile, PublishError, Publishing, Reception, Restrictions, Room,
-    Subject, TrackFeatures, TrackInfo, TrackKind, TrackSource,
+    ClientFeatures, Departure, JoinError, Notification, Output, ParticipantInfo, ParticipantKind,
+    Permissions, Profile, PublishError, Publishing, Reception, RecordingRequest, Restrictions,
+    Room, Subject, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 use tokio::sync::watch;
 use tracing::debug;
@@ -30,7 +30,7 @@ use tracing::field::{DisplayValue, display};
 use crate::instance::Instance;
 use crate::metadata_budget::MetadataCharge;
 use crate::recorders::{RecorderSink, Recorders};
-use crate::recordings::Recordings;
+use crate::recordings::FormerRecordings;
 use crate::router::{IdMap, MediaRouter};
 use crate::{
     ChangedCall, ChangedCalls, ChangedRooms, Data, EntryNode, Join, Joined, ParticipantHandle,
@@ -69,7 +69,7 @@ pub(crate) struct HostedRoom {
     recorders: Option<Recorders>,
     /// Signals each change of the room. `None` until the first `watch`.
     watchers: Option<watch::Sender<()>>,
-    recordings: Recordings,
+    recordings: FormerRecordings,
     /// Counts the callers that have yet to follow. `None` unless the room has come from another node.
     gathering: Option<Gathering>,
 }
@@ -105,7 +105,7 @@ impl HostedRoom {
             opened_or_ended,
             recorders: None,
             watchers: None,
-            recordings: Recordings::default(),
+            recordings: FormerRecordings::default(),
             gathering: None,
         }
     }
@@ -351,6 +351,9 @@ impl HostedRoom {
     /// Ends the room if its timeout has passed. Also handles overdue arrivals, broken bridges and abandoned phones. A
     /// room with none of these is not updated, so that it does not count as changed.
     pub(crate) fn handle_timeout(&mut self, now: Instant) {
+        if self.state.has_waiting_request() {
+            self.retry_requests(now);
+        }
         if self.state.is_over(now) {
             debug!(room = %self.state.sid(), "a room has been empty for its timeout");
             self.update(|room| room.handle_timeout(now));
@@ -458,6 +461,7 @@ impl HostedRoom {
         &mut self,
         identity: &str,
         subject: Subject,
+        request: Option<RecordingRequest>,
         sink: Arc<dyn RecorderSink>,
         at: Timestamp,
     ) -> ParticipantSid {
@@ -483,19 +487,26 @@ impl HostedRoom {
         };
         debug!(room = %self.state.sid(), participant = %sid, "a recorder joins");
         self.sink_by_participant.insert(sid.clone(), sink.clone());
+        let revision = self.state.revision();
+        self.state
+            .add_recording(sid.clone(), identity, subject.clone(), request);
+        if self.state.revision() != revision {
+            self.report_revision();
+        }
         self.recorders
             .get_or_insert_default()
-            .add(sid.clone(), subject, sink);
+            .add(&self.state, sid.clone(), subject, sink);
         self.update(|room| room.join(profile, Vec::new()))
             .expect("recorders do not count towards the maximum");
+        // It may have begun during a pause by keys.
+        self.follow_pauses();
         sid
     }
 
     /// Takes the parts of the room that have newly become subjects of a recording. Also notifies callers that are
     /// recorded from now on.
     pub(crate) fn take_new_subjects(&mut self) -> Vec<Subject> {
-        let mut subjects = self.state.take_new_subjects();
-        subjects.retain(|subject| self.state.halt_of(subject) != Some(Halt::Stopped));
+        let subjects = self.state.take_new_subjects();
         for subject in &subjects {
             if let Subject::RecordedCaller(caller) = subject
                 && !self.recordings.take_informed(caller)
@@ -508,8 +519,8 @@ impl HostedRoom {
     }
 
     fn follow_with_recorders(&mut self) {
-        let is_relevant = self.state.may_have_subjects() || self.recordings.has_inherited();
-        self.with_subjects.add(self.state.name(), is_relevant);
+        self.with_subjects
+            .add(self.state.name(), self.state.may_have_subjects());
         if let Some(recorders) = &mut self.recorders {
             recorders.follow(&self.state, &self.router);
         }

@@ -34,8 +34,7 @@ pub use cluster::{
 pub use entry_node::{EntryNode, Sharing};
 pub use join::{Client, Join, Joined, ParticipantHandle, Replaces};
 pub use observer::RoomObserver;
-pub use recorders::{RecorderSink, VoiceSource};
-pub use recordings::RecordingRequest;
+pub use recorders::{RecorderChange, RecorderSink, VoiceSource};
 pub use registry::dispatches::Redispatch;
 pub use registry::moves::JobsUpdate;
 pub use registry::recording::NewSubjects;
@@ -44,12 +43,12 @@ pub use router::{Bridge, Engines, RoomEngines};
 pub use rpc::{RpcError, RpcRequest};
 pub use sink::{Data, Key, NotEntered, ParticipantSink, RoomEvent, RoomUpdate, Sender};
 pub use tandem_room::{
-    Audience, ClientFeatures, Departure, Dispatch, EndReason, Halt, JobKind, JobProgress,
-    JobRecord, JoinError, Lifecycle, LifecycleEvent, MAX_TRACKS, MetadataLimit, ParticipantChange,
+    Audience, ClientFeatures, Departure, Dispatch, EndReason, JobKind, JobProgress, JobRecord,
+    JoinError, Lifecycle, LifecycleEvent, MAX_TRACKS, MetadataLimit, ParticipantChange,
     ParticipantInfo, ParticipantKind, Permissions, PlaybackRate, PublishError, Publishing,
-    RemovalReason, Restrictions, RoomInfo, RoomSnapshot, SavedParticipant, SavedRoom, Subject,
-    SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo, TrackKind, TrackPermission,
-    TrackSource, UnknownParticipant, UnknownTrack,
+    RecordingRequest, RemovalReason, Restrictions, RoomInfo, RoomSnapshot, SavedParticipant,
+    SavedRoom, Subject, SubscribeError, TooManyDispatches, TrackFeatures, TrackInfo, TrackKind,
+    TrackPermission, TrackSource, UnknownParticipant, UnknownTrack,
 };
 pub use tandem_rtc_io::{
     Answer, Budget, Channel, Description, MAX_PEERS, MediaKind, Offer, OfferedTrack, Offerer,

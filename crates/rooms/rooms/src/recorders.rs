@@ -24,9 +24,28 @@ pub trait RecorderSink: ParticipantSink {
     /// Called once, when the subject of the recording is gone or the recorder is no longer in the room.
     fn end(&self);
 
-    /// Whether the recording leaves out the audio for now. It then also begins paused on the room's next node.
-    fn is_paused(&self) -> bool {
-        false
+    /// Called after each change of the room, which decides on pauses.
+    fn set_paused(&self, is_paused: bool);
+
+    /// The pause or resumption that DTMF keys have asked for since the last call.
+    fn take_change(&self) -> Option<RecorderChange>;
+}
+
+/// A request to a running recording.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RecorderChange {
+    Pause,
+    Resume,
+    Stop,
+}
+
+impl RecorderChange {
+    pub(crate) fn apply(self, recorder: &ParticipantSid, room: &mut Room) {
+        match self {
+            Self::Pause => room.pause_recording(recorder),
+            Self::Resume => room.resume_recording(recorder),
+            Self::Stop => room.stop_recording(recorder),
+        }
     }
 }
 
@@ -56,6 +75,21 @@ struct Recorder {
     sid: ParticipantSid,
     subject: Subject,
     sink: Arc<dyn RecorderSink>,
+    /// The callers whose voices it must not get.
+    left_out: Vec<ParticipantSid>,
+}
+
+impl Recorder {
+    /// Takes its state from the room. Returns `false` if it has ended.
+    fn follow(&mut self, room: &Room) -> bool {
+        let Some(state) = room.recorder_state(&self.sid) else {
+            self.sink.end();
+            return false;
+        };
+        self.sink.set_paused(state.is_paused);
+        self.left_out = state.left_out;
+        true
+    }
 }
 
 /// Passes the audio of one leg to all recorders.
@@ -68,15 +102,25 @@ struct Connection {
 }
 
 impl Recorders {
+    /// The room must know the recording already, so that not even one frame of a paused call reaches it.
     pub(crate) fn add(
         &mut self,
+        room: &Room,
         sid: ParticipantSid,
         subject: Subject,
         sink: Arc<dyn RecorderSink>,
     ) {
-        let mut list = self.list.load().to_vec();
-        list.push(Recorder { sid, subject, sink });
-        self.list.store(Arc::new(list));
+        let mut recorder = Recorder {
+            sid,
+            subject,
+            sink,
+            left_out: Vec::new(),
+        };
+        if recorder.follow(room) {
+            let mut list = self.list.load().to_vec();
+            list.push(recorder);
+            self.list.store(Arc::new(list));
+        }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -91,33 +135,16 @@ impl Recorders {
             .any(|one| !matches!(one.subject, Subject::Call(_) | Subject::CallSpeaker(_)))
     }
 
-    pub(crate) fn has_paused(&self) -> bool {
-        self.list.load().iter().any(|one| one.sink.is_paused())
+    pub(crate) fn take_changes(&self) -> Vec<(ParticipantSid, RecorderChange)> {
+        let take = |one: &Recorder| Some((one.sid.clone(), one.sink.take_change()?));
+        self.list.load().iter().filter_map(take).collect()
     }
 
-    /// Each recorder, and whether it is paused.
-    pub(crate) fn pauses(&self) -> Vec<(ParticipantSid, bool)> {
-        let list = self.list.load();
-        let pause = |one: &Recorder| (one.sid.clone(), one.sink.is_paused());
-        list.iter().map(pause).collect()
-    }
-
-    pub(crate) fn subject_of(&self, recorder: &ParticipantSid) -> Option<Subject> {
-        let list = self.list.load();
-        let found = list.iter().find(|one| one.sid == *recorder)?;
-        Some(found.subject.clone())
-    }
-
-    /// Follows a change of the room: ends recordings, and connects new tracks.
+    /// Follows a change of the room: pauses and ends recordings, and connects new tracks.
     pub(crate) fn follow(&mut self, room: &Room, router: &MediaRouter) {
-        let continues = |recorder: &Recorder| {
-            room.identity(&recorder.sid).is_some() && room.has_subject(&recorder.subject)
-        };
-        let (kept, ended): (Vec<_>, Vec<_>) = self.list.load().iter().cloned().partition(continues);
-        self.list.store(Arc::new(kept));
-        for recorder in ended {
-            recorder.sink.end();
-        }
+        let mut list = self.list.load().to_vec();
+        list.retain_mut(|recorder| recorder.follow(room));
+        self.list.store(Arc::new(list));
         let mut old = std::mem::take(&mut self.connections);
         for (publisher, track, leg) in router.audio_legs() {
             let key = (track.clone(), leg);
@@ -162,7 +189,7 @@ impl VoiceSink for Connection {
         for recorder in self.list.load().iter() {
             let is_private = self.is_waiting.load(Ordering::Relaxed)
                 && matches!(&recorder.subject, Subject::Call(caller) if *caller != self.source.publisher);
-            if !is_private {
+            if !is_private && !recorder.left_out.contains(&self.source.publisher) {
                 recorder.sink.voice(&self.source, at, samples);
             }
         }

@@ -27,12 +27,13 @@ samples! { s,
         let job = |s: &mut Sampler| {
             fill!(s, JobRecord { id, room: sid.clone(), dispatch, kind, participant, progress, assignment, has_dialled })
         };
-        fill!(s, SavedRoom { sid: sid.clone(), created_at, config, residency, dispatches, jobs: s.list(job), halted_recordings })
+        fill!(s, SavedRoom { sid: sid.clone(), created_at, config, residency, dispatches, jobs: s.list(job), recordings, halted_recordings })
     };
     struct Dispatch { id, agent, created_at }
     enum JobKind { Room, Publisher, Participant }
     enum JobProgress { Waiting, Started, Leaving, Succeeded, Failed }
     struct Assignment { number, room, identity, worker, region }
+    struct RecordingRequest { id, method, message: s.any::<Vec<u8>>().into(), key, call }
     enum Halt { Paused, Stopped }
     type HaltedRecordings = {
         let mut halted = Self::default();

@@ -1,8 +1,7 @@
 //! Recordings without an API request. A *subject* is a room, call, participant or track that may be recorded.
 //!
 //! A room reports its new subjects, and a recording starts for each one that a setting asks for. A room that has come
-//! from another node also reports the requests of API clients that were running there (`inherited`), and these are
-//! started again.
+//! from another process also reports the requests of API clients that were running there, and these are started again.
 
 use prost::Message as _;
 use tandem_api_base::endpoints::Endpoints;
@@ -55,13 +54,13 @@ impl Automatic {
         let egress = self.egress(new).unwrap_or_default();
         for subject in &new.subjects {
             if let Some(plan) = self.plan(&new.room, &egress, subject) {
-                self.start_plan(plan, new, None, new.paused.contains(subject));
+                self.start_plan(plan, new, None);
             }
         }
-        for kept in &new.inherited {
+        for kept in &new.interrupted {
             match plan_again(kept, &new.room) {
-                Ok(plan) => self.start_plan(plan, new, Some(kept), false),
-                // The room repeats the request while participants are on their way.
+                Ok(plan) => self.start_plan(plan, new, Some(kept)),
+                // The room repeats the request while participants may be on their way, and then tells its calls.
                 Err(error) => {
                     tracing::debug!(room = %new.room.info.sid, code = ?error.code, "a recording of the former node cannot go on now")
                 }
@@ -70,34 +69,26 @@ impl Automatic {
     }
 
     /// `kept` is the request of an API client, if the recording continues one of the room's former node.
-    fn start_plan(
-        &self,
-        plan: Plan,
-        new: &NewSubjects,
-        kept: Option<&RecordingRequest>,
-        is_paused: bool,
-    ) {
+    fn start_plan(&self, plan: Plan, new: &NewSubjects, kept: Option<&RecordingRequest>) {
         let room = &new.room.info;
         let mut request = plan.lenient();
-        request.is_continuation = new.is_continuation;
+        request.is_continuation = new.is_continuation || kept.is_some();
         self.endpoints.replace_forbidden(&mut request);
-        let started = if is_paused || new.is_paused {
-            self.recorder.start_paused(request)
-        } else {
-            self.recorder.start(request)
-        };
-        match (started, kept) {
-            (Ok(id), Some(kept)) => {
-                self.requesters.add(id, &kept.key);
-                self.rooms
-                    .keep_recording(&room.name, &id.to_string(), kept.clone())
-            }
+        match (self.recorder.start(request, kept.cloned()), kept) {
+            (Ok(id), Some(kept)) => self.requesters.add(id, &kept.key),
             // The room may have ended since it reported the subject.
             (Ok(_) | Err(RecordingError::NoRoom), _) => {}
             (Err(RecordingError::Limit(_)), _) => self
                 .rooms
                 .report_fault(&room.name, ReasonCode::RecordingLimit),
-            (Err(error), _) => report(room, &error),
+            (Err(error), Some(_)) => {
+                tracing::debug!(room = %room.sid, %error, "an interrupted recording is tried again");
+            }
+            (Err(error), None) => {
+                report(room, &error);
+                self.rooms
+                    .report_fault(&room.name, ReasonCode::RecordingInterrupted);
+            }
         }
     }
 

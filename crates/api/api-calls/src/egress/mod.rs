@@ -439,12 +439,17 @@ impl EgressService {
         let kept = request.to_kept(context.caller.key());
         let request = request.plan(&room)?.strict()?;
         self.endpoints.check_request(&request).await?;
-        let id = self.recorder.start(request).map_err(recording_failed)?;
+        let id = self
+            .recorder
+            .start(request, Some(kept))
+            .map_err(recording_failed)?;
         self.requesters.add(id, context.caller.key());
-        self.rooms
-            .here()
-            .keep_recording(&name, &id.to_string(), kept);
-        let recording = self.recorder.get(id).await.map_err(recording_failed)?;
+        // Missing copies are no error here, because the client would start a second recording.
+        let copied = self
+            .call_changes
+            .flush(self.rooms.here().calls(&name, None));
+        let (recording, _) = tokio::join!(self.recorder.get(id), copied);
+        let recording = recording.map_err(recording_failed)?;
         if recording.status == Status::Failed {
             return Err(ApiError::new(
                 Code::Unavailable,

@@ -1,14 +1,14 @@
-//! The requests of API clients that start a recording. A room keeps them in encoded form. If the room moves to another
-//! node, that node repeats them, so that recording goes on. A `Plan` is the recording that Tandem makes for a request.
+//! The requests of API clients that start a recording. A room keeps them in encoded form. If the room continues in another
+//! process, that repeats them, so that recording goes on. A `Plan` is the recording that Tandem makes for a request.
 
 use prost::Message;
 use tandem_api_base::ApiError;
-use tandem_rooms::{RecordingRequest, RoomSnapshot};
+use tandem_rooms::{ParticipantInfo, RecordingRequest, RoomSnapshot};
 use tandem_wire::livekit as wire;
 
 use super::from_wire::Plan;
 use super::start_request;
-use super::subjects::{find_audio_track, find_participant};
+use super::subjects::{find_audio_track, find_call, find_participant};
 
 /// The request of a method of `livekit.Egress` that starts a recording.
 pub(super) trait StartRequest: Message + Default {
@@ -20,9 +20,14 @@ pub(super) trait StartRequest: Message + Default {
     /// The request cannot be served, or the room lacks the participant or track that it names.
     fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError>;
 
+    /// For a request that records one call: names the participant and the track that this call has now.
+    fn retarget(&mut self, _caller: &ParticipantInfo) {}
+
     /// The form that a room keeps.
     fn to_kept(&self, key: &str) -> RecordingRequest {
         RecordingRequest {
+            id: Box::default(),
+            call: None,
             key: key.into(),
             method: Self::METHOD.into(),
             message: self.encode_to_vec().into(),
@@ -42,12 +47,25 @@ pub(super) fn plan_again(kept: &RecordingRequest, room: &RoomSnapshot) -> Result
         wire::TrackEgressRequest::METHOD => plan_of::<wire::TrackEgressRequest>,
         other => return Err(ApiError::invalid(format!("the method {other} is unknown"))),
     };
-    plan(&kept.message, room)
+    plan(kept, room)
 }
 
-fn plan_of<R: StartRequest>(octets: &[u8], room: &RoomSnapshot) -> Result<Plan, ApiError> {
-    let request = R::decode(octets).map_err(|error| ApiError::invalid(error.to_string()))?;
+fn plan_of<R: StartRequest>(
+    kept: &RecordingRequest,
+    room: &RoomSnapshot,
+) -> Result<Plan, ApiError> {
+    let mut request =
+        R::decode(&*kept.message).map_err(|error| ApiError::invalid(error.to_string()))?;
+    if let Some(call) = &kept.call {
+        request.retarget(find_call(room, call)?);
+    }
     request.plan(room)
+}
+
+/// A caller has one track, which gets another id after a failover. Empty while it may not publish.
+fn track_id(caller: &ParticipantInfo) -> String {
+    let track = caller.tracks.first();
+    track.map(|track| track.id.to_string()).unwrap_or_default()
 }
 
 impl StartRequest for wire::StartEgressRequest {
@@ -59,6 +77,20 @@ impl StartRequest for wire::StartEgressRequest {
 
     fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError> {
         start_request::plan(room, self)
+    }
+
+    fn retarget(&mut self, caller: &ParticipantInfo) {
+        use wire::audio_route::Match;
+        let Some(wire::start_egress_request::Source::Media(media)) = &mut self.source else {
+            return;
+        };
+        for route in media.audio.iter_mut().flat_map(|audio| &mut audio.routes) {
+            match &mut route.r#match {
+                Some(Match::TrackId(id)) => *id = track_id(caller),
+                Some(Match::ParticipantIdentity(name)) => *name = caller.identity.to_string(),
+                Some(Match::ParticipantKind(_)) | None => {}
+            }
+        }
     }
 }
 
@@ -85,6 +117,10 @@ impl StartRequest for wire::ParticipantEgressRequest {
         let found = find_participant(room, &self.identity)?;
         Ok(Plan::of_participant(&room.info, found, self))
     }
+
+    fn retarget(&mut self, caller: &ParticipantInfo) {
+        self.identity = caller.identity.to_string();
+    }
 }
 
 impl StartRequest for wire::TrackEgressRequest {
@@ -97,5 +133,9 @@ impl StartRequest for wire::TrackEgressRequest {
     fn plan(&self, room: &RoomSnapshot) -> Result<Plan, ApiError> {
         let track = find_audio_track(room, &self.track_id)?;
         Ok(Plan::of_track(&room.info, track.publisher, track.id, self))
+    }
+
+    fn retarget(&mut self, caller: &ParticipantInfo) {
+        self.track_id = track_id(caller);
     }
 }

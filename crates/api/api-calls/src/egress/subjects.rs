@@ -1,8 +1,10 @@
 //! Finds the participants and tracks that requests for recordings name.
 
 use tandem_api_base::{ApiError, Code};
-use tandem_model::TrackId;
-use tandem_rooms::{ParticipantInfo, RoomSnapshot, TrackKind, UnknownParticipant, UnknownTrack};
+use tandem_model::{TrackId, attribute};
+use tandem_rooms::{
+    ParticipantInfo, ParticipantKind, RoomSnapshot, TrackKind, UnknownParticipant, UnknownTrack,
+};
 
 /// A track that can be recorded.
 pub(super) struct AudioTrack<'a> {
@@ -17,6 +19,21 @@ pub(super) fn find_participant<'a>(
     room.participants
         .iter()
         .find(|participant| *participant.identity == *identity)
+        .ok_or_else(|| ApiError::new(Code::NotFound, UnknownParticipant.to_string()))
+}
+
+/// The next call from the same number has the same identity, so a call is found by its id.
+pub(super) fn find_call<'a>(
+    room: &'a RoomSnapshot,
+    call: &str,
+) -> Result<&'a ParticipantInfo, ApiError> {
+    let has_id = |one: &ParticipantInfo| {
+        let id = one.attributes.get(attribute::CALL_ID);
+        id.is_some_and(|id| **id == *call)
+    };
+    room.participants
+        .iter()
+        .find(|one| one.kind == ParticipantKind::Sip && has_id(one))
         .ok_or_else(|| ApiError::new(Code::NotFound, UnknownParticipant.to_string()))
 }
 

@@ -232,6 +232,10 @@ attributes! {
     VERSTAT = "sip.verstat", TEXT, Reserved, "The result of the carrier's STIR/SHAKEN verification.";
     ANSWERED_BY = "sip.answeredBy", TEXT, Reserved, "The result of machine detection, such as `human` or `machine_start`.";
     SENSITIVE_INPUT = "sip.sensitiveInput", FLAG, Reserved, "The caller's voice and digits are being kept from the room.";
+    RECORDING_PAUSED = "sip.recordingPaused", FLAG, Reserved,
+        "A recording of the call is paused. Until that is resumed, no recording in any room gets the caller's voice.";
+    RECORDING_STOPPED = "sip.recordingStopped", FLAG, Reserved,
+        "The automatic recording of the call was stopped, and begins in no other room. A change of `sip.recording` ends this.";
     BRIDGE_ID = "sip.bridgeID", ID, Reserved,
         "Calls with the same value form a bridge: when all but one have left it, the last one is hung up.";
     BRIDGED_CALL_ID = "sip.bridgedCallID", ID, Reserved,

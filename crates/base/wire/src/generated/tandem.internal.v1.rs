@@ -7478,11 +7478,14 @@ pub struct RoomState {
     pub dispatches: ::prost::alloc::vec::Vec<DispatchState>,
     #[prost(message, repeated, tag = "6")]
     pub jobs: ::prost::alloc::vec::Vec<JobState>,
-    /// The automatic recordings that must begin paused, and those that must not begin again, by the names of their subjects.
+    /// The recordings that must begin paused, and those that must not begin again, by the names of their subjects or requests.
     #[prost(string, repeated, tag = "7")]
     pub paused_recordings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "8")]
     pub stopped_recordings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The recordings that API clients have started. Release 0.4.0 leaves them out.
+    #[prost(message, repeated, tag = "9")]
+    pub recordings: ::prost::alloc::vec::Vec<RecordingState>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DispatchState {
@@ -7598,10 +7601,10 @@ pub struct AdoptRequest {
     pub participants: ::prost::alloc::vec::Vec<ParticipantInfo>,
     #[prost(bool, tag = "5")]
     pub has_been_entered: bool,
-    /// The requests of API clients for the recordings that were running.
+    /// The recordings of `state`, as release 0.4.0 writes and reads them.
     #[prost(message, repeated, tag = "6")]
     pub recordings: ::prost::alloc::vec::Vec<RecordingState>,
-    /// Whether a recording was paused.
+    /// Whether these must begin paused.
     #[prost(bool, tag = "7")]
     pub is_recording_paused: bool,
     /// Whether a recorder was in the room, so that its callers have heard the announcement.
@@ -7618,6 +7621,12 @@ pub struct RecordingState {
     /// The API key or person that has requested it.
     #[prost(string, tag = "3")]
     pub key: ::prost::alloc::string::String,
+    /// The id of its first file. Empty from release 0.4.0.
+    #[prost(string, tag = "4")]
+    pub id: ::prost::alloc::string::String,
+    /// The id of the call, if only its participant or its track is recorded.
+    #[prost(string, optional, tag = "5")]
+    pub call_id: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RoomSettings {

@@ -118,6 +118,7 @@ impl LiveCall {
                 let input = self.carry_out_action(action, cx);
                 self.handle_inputs(input, cx.now);
             } else {
+                self.script.share_pause(&mut self.participant, cx.services);
                 return self.settle(cx);
             }
         }
@@ -364,7 +365,7 @@ impl LiveCall {
             if self.parts.details.is_resumed() && machine::is_pending(self.profile(), cx.services) {
                 machine::report(self, AnsweredBy::Unknown, cx.services);
             }
-            recording::begin(self.profile(), cx.node(), cx.siprec);
+            recording::begin(self.profile(), cx.node(), cx.siprec, cx.now);
             if !machine::delays_script(self.profile(), cx.services) {
                 self.script.handle_active();
             }

@@ -2,6 +2,8 @@
 //!
 //! The *regions* of a call are those that its data must not leave. A recorder outside them does not get the call.
 
+use std::time::Instant;
+
 use tandem_model::{ReasonCode, attribute};
 use tandem_rtp_io::LegId;
 
@@ -11,7 +13,12 @@ use super::options::CallProfile;
 use crate::siprec::{RecordedCall, RecordingSessions};
 
 /// Begins the recording session of a call that is to be recorded.
-pub(super) fn begin(call: CallProfile<'_>, node: LocalNode<'_>, sessions: &mut RecordingSessions) {
+pub(super) fn begin(
+    call: CallProfile<'_>,
+    node: LocalNode<'_>,
+    sessions: &mut RecordingSessions,
+    now: Instant,
+) {
     let Some(config) = &node.config.siprec else {
         return;
     };
@@ -21,7 +28,7 @@ pub(super) fn begin(call: CallProfile<'_>, node: LocalNode<'_>, sessions: &mut R
     if is_outside(call, node) {
         return node.services.notice(call.id, ReasonCode::OutsideRegions);
     }
-    sessions.begin(call.id, config, node.resolver);
+    sessions.begin(call.id, node.resolver, now);
 }
 
 /// Whether the recorder is outside the regions of a call. A recorder without a region counts as being in the region of

@@ -181,8 +181,8 @@ pub enum ScriptEvent {
     Voice(u32, VoiceEvent),
     /// The result of the request to the recogniser with this number.
     Transcription(u32, ListenEvent),
-    /// A recording of the call has ended.
-    RecordingEnded,
+    /// A recording of the call has ended, or an API client has paused or resumed it.
+    RecordingChanged,
     /// The text that the call's wait policy announces has been spoken, or has failed.
     Announcement(Result<Speech, ReasonCode>),
 }

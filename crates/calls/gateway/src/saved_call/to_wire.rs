@@ -293,14 +293,21 @@ fn room_state(room: &SavedRoom) -> Bytes {
         }
     }
     tracing::debug!(room = %room.sid, "a room is too large for the copies of its calls");
-    if room.halted_recordings.is_empty() {
+    if room.halted_recordings.is_empty() && room.recordings.is_empty() {
         return Bytes::new();
     }
-    // The rule would start these recordings again, which is worse than a room without its agents.
+    // The rule would start halted recordings again, and requested ones would end unnoticed. Both are worse than a room without its agents.
     let mut bare = room.clone();
     bare.config.metadata = Box::default();
     bare.dispatches.clear();
     bare.jobs.clear();
+    if bare.text_len() > MAX_ROOM_STATE_LEN {
+        // The next node cannot repeat these requests, and notes that in the records of their calls.
+        for request in &mut bare.recordings {
+            request.method = Box::default();
+            request.message = [].into();
+        }
+    }
     encode_room(&bare)
 }
 

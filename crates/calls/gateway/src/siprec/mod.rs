@@ -1,9 +1,11 @@
 //! Sends the audio of calls to an external recorder, as a session recording client (RFC 7866).
 //!
 //! A recording session never passes an input to its call, so a failing recorder cannot harm the call. Each session is
-//! found by its *token*: a [`Token`] packed into a `u64`, which the SIP stack returns with each response.
+//! found by its *token*: a [`Token`] packed into a `u64`, which the SIP stack returns with each response. A call has one
+//! session at a time. One that fails is followed by another, with a new token.
 
 mod metadata;
+mod retries;
 pub(crate) mod session;
 
 use std::collections::HashMap;
@@ -18,9 +20,10 @@ use tandem_sip_proto::locate::Destination;
 use tandem_sip_proto::{ClientTx, Deadlines, Endpoint, Failure, Flow, Message};
 use tandem_telemetry::instruments;
 
+use self::retries::Retries;
 use self::session::RecordingSession;
 use crate::command::GatewayCommand;
-use crate::config::{GatewayConfig, SiprecConfig};
+use crate::config::GatewayConfig;
 use crate::services::Services;
 use crate::sip::next_hop::MAX_TARGETS;
 use crate::sip::request::IncomingRequest;
@@ -44,10 +47,20 @@ pub(crate) struct RecordingSessions {
     services: Services,
     command_sender: CommandSender<GatewayCommand>,
     by_token: HashMap<u64, Box<RecordingSession>, RandomState>,
-    /// Kept until the call ends, also after a failure: a call has one session.
-    token_by_call: HashMap<CallId, u64, RandomState>,
+    /// Kept until the call ends, also after its last session has failed.
+    by_call: HashMap<CallId, CallSessions, RandomState>,
+    /// The calls that wait for their next session, by the token of the failed one, with their entries in `deadlines`.
+    waiting: HashMap<u64, (CallId, Instant), RandomState>,
+    resolver: Option<Resolver>,
     deadlines: Deadlines<u64>,
     count: u32,
+}
+
+#[derive(Default)]
+struct CallSessions {
+    /// That of the call's latest session.
+    token: u64,
+    retries: Retries,
 }
 
 impl RecordingSessions {
@@ -61,28 +74,31 @@ impl RecordingSessions {
             services,
             command_sender,
             by_token: HashMap::default(),
-            token_by_call: HashMap::default(),
+            by_call: HashMap::default(),
+            waiting: HashMap::default(),
+            resolver: None,
             deadlines: Deadlines::default(),
             count: 0,
         }
     }
 
-    /// Looks up the recorder for a call, once. [`Self::invite`] follows.
-    pub(crate) fn begin(
-        &mut self,
-        call: &CallId,
-        config: &SiprecConfig,
-        resolver: Option<&Resolver>,
-    ) {
-        if self.token_by_call.contains_key(call) {
-            return;
+    /// Begins the first session of a call, once.
+    pub(crate) fn begin(&mut self, call: &CallId, resolver: Option<&Resolver>, now: Instant) {
+        if !self.by_call.contains_key(call) {
+            self.resolver = resolver.cloned();
+            self.look_up(call, now);
         }
+    }
+
+    /// Looks up the recorder for a call's next session. [`Self::invite`] follows.
+    fn look_up(&mut self, call: &CallId, now: Instant) {
         tracing::debug!(%call, "a SIPREC session begins");
         self.count = self.count.wrapping_add(1);
-        self.token_by_call
-            .insert(call.clone(), Token::Recording(self.count).pack());
-        let (Some(resolver), Ok(recorder)) = (resolver, Destination::of_uri(&config.uri)) else {
-            return self.report(call, Outcome::Unreachable);
+        self.by_call.entry(call.clone()).or_default().token = Token::Recording(self.count).pack();
+        let config = self.config.siprec.as_ref();
+        let recorder = config.and_then(|config| Destination::of_uri(&config.uri).ok());
+        let (Some(resolver), Some(recorder)) = (&self.resolver, recorder) else {
+            return self.finish(call, Outcome::Unreachable, now);
         };
         let id = call.clone();
         let command_sender = self.command_sender.clone();
@@ -102,16 +118,18 @@ impl RecordingSessions {
         now: Instant,
     ) {
         let targets: Vec<_> = found.into_iter().flatten().take(MAX_TARGETS).collect();
-        let token = self.token_by_call.get(id).copied();
+        let of_call = self.by_call.get(id);
         // `withhold` has ended the session during the look-up.
-        if call.is_some() && token.is_none() {
+        if call.is_some() && of_call.is_none() {
             return;
         }
-        let (Some(call), Some(token), Some(flow)) = (call, token, targets.first()) else {
-            return self.report(id, Outcome::Unreachable);
+        let (Some(call), Some(of_call), Some(flow)) = (call, of_call, targets.first()) else {
+            return self.finish(id, Outcome::Unreachable, now);
         };
-        let Some(mut session) = RecordingSession::new(self, call, token, *flow) else {
-            return self.report(id, Outcome::NoPort);
+        let (token, expects_heartbeats) = (of_call.token, of_call.retries.expects_heartbeats());
+        let Some(mut session) = RecordingSession::new(self, call, token, *flow, expects_heartbeats)
+        else {
+            return self.finish(id, Outcome::NoPort, now);
         };
         if let Some(invite) = session.invite() {
             invite.place(targets, endpoint, now);
@@ -122,17 +140,20 @@ impl RecordingSessions {
 
     /// Ends the session of a call that has ended.
     pub(crate) fn end(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
-        if let Some(&token) = self.token_by_call.get(call) {
+        if let Some(&CallSessions { token, .. }) = self.by_call.get(call) {
             self.drive(token, endpoint, now, |session, endpoint| {
                 session.close(endpoint, now)
             });
-            self.token_by_call.remove(call);
+            self.by_call.remove(call);
+            if let Some((_, at)) = self.waiting.remove(&token) {
+                self.deadlines.set(token, Some(at), None);
+            }
         }
     }
 
     /// Ends the session of a call whose audio the recorder must no longer get, and notes that in the call's record.
     pub(crate) fn withhold(&mut self, call: &CallId, endpoint: &mut Endpoint, now: Instant) {
-        let Some(&token) = self.token_by_call.get(call) else {
+        let Some(&CallSessions { token, .. }) = self.by_call.get(call) else {
             return;
         };
         self.services.notice(call, ReasonCode::OutsideRegions);
@@ -167,9 +188,18 @@ impl RecordingSessions {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        let mut confirmed = None;
         self.drive(token, endpoint, now, |session, endpoint| {
-            session.handle_response(tx, response, flow, endpoint, now);
+            let status = response.status();
+            if !session.is_heartbeat(tx) {
+                session.handle_response(tx, response, flow, endpoint, now);
+            } else if status >= 200 && session.handle_heartbeat(status, endpoint, now) {
+                confirmed = Some(session.call.clone());
+            }
         });
+        if let Some(of_call) = confirmed.and_then(|call| self.by_call.get_mut(&call)) {
+            of_call.retries.reset();
+        }
     }
 
     pub(crate) fn handle_failure(
@@ -204,11 +234,12 @@ impl RecordingSessions {
 
     pub(crate) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
         while let Some((_, token)) = self.deadlines.pop_due(now) {
+            if let Some((call, _)) = self.waiting.remove(&token) {
+                self.look_up(&call, now);
+            }
             self.drive(token, endpoint, now, |session, endpoint| {
                 session.deadline = None;
-                if let Some(invite) = session.invite() {
-                    invite.handle_timeout(endpoint, now);
-                }
+                session.handle_timeout(endpoint, now);
             });
         }
     }
@@ -226,13 +257,25 @@ impl RecordingSessions {
         };
         input(session, endpoint);
         let outcome = session.poll_outcome(endpoint, now);
-        let next = session.invite().and_then(|invite| invite.poll_timeout());
+        let next = session.poll_timeout().filter(|_| outcome.is_none());
         self.deadlines
             .set(token, std::mem::replace(&mut session.deadline, next), next);
         if let Some(outcome) = outcome
             && let Some(session) = self.by_token.remove(&token)
         {
-            self.report(&session.call, outcome);
+            self.finish(&session.call, outcome, now);
+        }
+    }
+
+    /// Reports the end of a session, and plans the next one if its call goes on.
+    fn finish(&mut self, call: &CallId, outcome: Outcome, now: Instant) {
+        self.report(call, outcome);
+        if let Some(of_call) = self.by_call.get_mut(call)
+            && let Some(delay) = of_call.retries.next_delay(outcome)
+        {
+            self.waiting
+                .insert(of_call.token, (call.clone(), now + delay));
+            self.deadlines.set(of_call.token, None, Some(now + delay));
         }
     }
 
@@ -242,7 +285,7 @@ impl RecordingSessions {
             Outcome::Unreachable => "unreachable",
             Outcome::Refused(_) => "refused",
             Outcome::BadMedia => "bad-media",
-            Outcome::Interrupted => "interrupted",
+            Outcome::Interrupted | Outcome::Silent => "interrupted",
             Outcome::NoPort => "no-port",
         });
         if outcome != Outcome::Completed {
@@ -250,7 +293,7 @@ impl RecordingSessions {
             let calls = self.services.plane.calls();
             calls.update(call, |record| record.notice(ReasonCode::SiprecFailed));
             // The search among ended calls is linear, so running calls skip it.
-            if !self.token_by_call.contains_key(call) {
+            if !self.by_call.contains_key(call) {
                 calls.notice_after_end(call, ReasonCode::SiprecFailed);
             }
         }
@@ -265,6 +308,8 @@ enum Outcome {
     Refused(u16),
     BadMedia,
     Interrupted,
+    /// A heartbeat has failed.
+    Silent,
     NoPort,
 }
 

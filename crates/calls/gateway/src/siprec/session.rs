@@ -18,6 +18,11 @@ use crate::services::Services;
 
 /// How long a recorder may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
+/// The pause between two heartbeats: an OPTIONS in the dialog (RFC 3261 §11). The streams only go one way, and recorders
+/// need not send RTCP, so nothing else shows that a recorder is gone.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(10);
+/// Over UDP, a heartbeat is sent four times within this time.
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Marks our Contact as that of a recording client (RFC 7866 §6.1.1).
 const FEATURES: &str = ";+sip.src";
 pub(crate) const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, UPDATE";
@@ -33,11 +38,22 @@ pub(crate) struct RecordingSession {
     ports: [Arc<Reservation>; 2],
     sdp: RecordingSdp,
     stage: Stage,
+    heartbeat: Heartbeat,
+    /// Whether a heartbeat without a response ends the session.
+    expects_heartbeats: bool,
     /// Whether the recorder has declined one of the streams.
     is_partial: bool,
     /// Whether the recorder must get no more audio, whatever it asks for.
     is_withheld: bool,
     services: Services,
+}
+
+/// Only counts in [`Stage::Recording`].
+#[derive(Clone, Copy)]
+enum Heartbeat {
+    None,
+    DueAt(Instant),
+    Sent { tx: ClientTx, until: Instant },
 }
 
 enum Stage {
@@ -55,6 +71,7 @@ impl RecordingSession {
         call: &RecordedCall<'_>,
         token: u64,
         flow: Flow,
+        expects_heartbeats: bool,
     ) -> Option<Self> {
         let config = sessions.config.siprec.as_ref()?;
         let (bind, advertised) = sessions.config.media_ips(flow);
@@ -116,6 +133,8 @@ impl RecordingSession {
             ports,
             sdp,
             stage: Stage::Inviting(Box::new(uac.with_features(FEATURES))),
+            heartbeat: Heartbeat::None,
+            expects_heartbeats,
             is_partial: false,
             is_withheld: false,
             services: sessions.services.clone(),
@@ -127,6 +146,67 @@ impl RecordingSession {
         match &mut self.stage {
             Stage::Inviting(uac) => Some(uac),
             Stage::Recording(_) | Stage::Closing(_) | Stage::Over(_) => None,
+        }
+    }
+
+    pub(super) fn poll_timeout(&self) -> Option<Instant> {
+        match (&self.stage, self.heartbeat) {
+            (Stage::Inviting(uac), _) => uac.poll_timeout(),
+            (Stage::Recording(_), Heartbeat::DueAt(at) | Heartbeat::Sent { until: at, .. }) => {
+                Some(at)
+            }
+            (Stage::Recording(_), Heartbeat::None) | (Stage::Closing(_) | Stage::Over(_), _) => {
+                None
+            }
+        }
+    }
+
+    pub(super) fn handle_timeout(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        match (&mut self.stage, self.heartbeat) {
+            (Stage::Inviting(uac), _) => uac.handle_timeout(endpoint, now),
+            (Stage::Recording(dialog), Heartbeat::DueAt(_)) => {
+                let (options, flow) = dialog.request(Method::Options, &[]);
+                self.heartbeat = Heartbeat::Sent {
+                    tx: endpoint.request(&options.of(self.token), flow, now),
+                    until: now + HEARTBEAT_TIMEOUT,
+                };
+            }
+            (Stage::Recording(_), Heartbeat::Sent { .. }) => self.miss_heartbeat(endpoint, now),
+            (Stage::Recording(_), Heartbeat::None) | (Stage::Closing(_) | Stage::Over(_), _) => {}
+        }
+    }
+
+    /// Whether this is the transaction of a heartbeat that awaits its response.
+    pub(super) fn is_heartbeat(&self, other: ClientTx) -> bool {
+        matches!(self.stage, Stage::Recording(_))
+            && matches!(self.heartbeat, Heartbeat::Sent { tx, .. } if tx == other)
+    }
+
+    /// Takes the final response to a heartbeat. Returns whether the recorder still has the session.
+    pub(super) fn handle_heartbeat(
+        &mut self,
+        status: u16,
+        endpoint: &mut Endpoint,
+        now: Instant,
+    ) -> bool {
+        // A recorder that has restarted sends 481, and a proxy the others (RFC 5057 §5.1). A 405 or 501 is a sign of life.
+        let is_alive = !matches!(status, 408 | 481 | 502..=504);
+        if is_alive {
+            self.heartbeat = Heartbeat::DueAt(now + HEARTBEAT_INTERVAL);
+            self.expects_heartbeats = true;
+        } else {
+            self.miss_heartbeat(endpoint, now);
+        }
+        is_alive
+    }
+
+    fn miss_heartbeat(&mut self, endpoint: &mut Endpoint, now: Instant) {
+        if self.expects_heartbeats {
+            // The recorder may only be slow. The next session does not wait for the response to the BYE.
+            self.close(endpoint, now);
+            self.stage = Stage::Over(Outcome::Silent);
+        } else {
+            self.heartbeat = Heartbeat::DueAt(now + HEARTBEAT_INTERVAL);
         }
     }
 
@@ -159,6 +239,9 @@ impl RecordingSession {
         endpoint: &mut Endpoint,
         now: Instant,
     ) {
+        if self.is_heartbeat(tx) {
+            return self.miss_heartbeat(endpoint, now);
+        }
         match &mut self.stage {
             Stage::Inviting(uac) => uac.handle_failure(tx, failure, endpoint, now),
             Stage::Closing(bye) if *bye == tx => self.stage = Stage::Over(Outcome::Interrupted),
@@ -271,6 +354,7 @@ impl RecordingSession {
                         self.close(endpoint, now);
                         return Some(Outcome::BadMedia);
                     }
+                    self.heartbeat = Heartbeat::DueAt(now + HEARTBEAT_INTERVAL);
                     self.send(streams, answered.flow);
                 }
             }

@@ -38,7 +38,22 @@
     ]]>
   </send>
   <recv request="ACK"/>
-  <recv request="BYE"/>
+  <label id="session"/>
+  <recv request="BYE" optional="true" next="end"/>
+  <recv request="OPTIONS"/>
+  <send next="session">
+    <![CDATA[
+      SIP/2.0 200 OK
+      [last_Via:]
+      [last_From:]
+      [last_To:]
+      [last_Call-ID:]
+      [last_CSeq:]
+      Content-Length: 0
+
+    ]]>
+  </send>
+  <label id="end"/>
   <send>
     <![CDATA[
       SIP/2.0 200 OK

@@ -12,6 +12,7 @@ mod listeners;
 mod media;
 mod moves;
 mod other_party;
+mod recordings;
 mod report;
 mod size;
 mod subject;
@@ -28,18 +29,20 @@ use tandem_model::{
 pub use abandonment::{FAILED_AGENT_TIMEOUT, NO_WORKER_TIMEOUT};
 pub use bridges::BRIDGE_TIMEOUT;
 pub use media::{MAX_TRACKS, PublishError, SubscribeError, UnknownTrack};
+pub use recordings::RecorderState;
 pub use size::ParticipantChange;
 pub use subject::Subject;
 
 use self::abandonment::Abandonment;
+use self::recordings::Recordings;
 use crate::arrivals::Arrivals;
 use crate::dispatch::Dispatches;
 use crate::output::Outputs;
 use crate::participant::Participant;
 use crate::{
-    Departure, Dispatch, EndReason, HaltedRecordings, Lifecycle, MetadataLimit, Notification,
-    Output, ParticipantInfo, ParticipantKind, Profile, Reception, RemovalReason, RoomInfo,
-    RoomSnapshot, Timeouts, TooManyDispatches, TrackInfo,
+    Departure, Dispatch, EndReason, Halt, Lifecycle, MetadataLimit, Notification, Output,
+    ParticipantInfo, ParticipantKind, Profile, Reception, RemovalReason, RoomInfo, RoomSnapshot,
+    Timeouts, TooManyDispatches, TrackInfo,
 };
 
 /// One instance of a room, from creation to end.
@@ -71,7 +74,7 @@ pub struct Room {
     /// The subjects that [`Self::take_new_subjects`] has returned and that still exist.
     /// A subject is the target of a recording, such as the room, a participant or a track.
     known_subjects: BTreeSet<Subject>,
-    halted_recordings: HaltedRecordings,
+    recordings: Recordings,
     /// The last calls that have left their bridges.
     ended_calls: VecDeque<Box<str>>,
     abandonment: Option<Abandonment>,
@@ -144,7 +147,7 @@ impl Room {
             is_handed_over: false,
             egress: config.egress.clone(),
             known_subjects: BTreeSet::new(),
-            halted_recordings: HaltedRecordings::default(),
+            recordings: Recordings::default(),
             ended_calls: VecDeque::new(),
             abandonment: None,
             empty_since: Some(now),
@@ -206,6 +209,7 @@ impl Room {
             participant.continue_from(&former);
         }
         self.participants.push(participant);
+        self.pass_halts_to_call(index);
         if !is_dependent {
             self.empty_since = None;
             self.has_been_entered = true;
@@ -243,6 +247,9 @@ impl Room {
                 }
                 reason = Departure::Left;
             }
+            if reason == Departure::Shutdown {
+                self.interrupt_recording(participant);
+            }
             let participant = self.take(index);
             if !is_rejoining {
                 self.leave_conference(&participant);
@@ -269,6 +276,8 @@ impl Room {
         }
         while let Some(found) = index {
             let bridge = self.participants[found].bridge().map(str::to_owned);
+            let sid = self.participants[found].sid().clone();
+            self.stop_recording(&sid);
             self.remove_at(found, RemovalReason::ParticipantRemoved);
             self.end_bridge_if_alone(bridge.as_deref());
             index = self.position_by_identity(identity);
@@ -307,9 +316,13 @@ impl Room {
         let participant = &mut self.participants[index];
         let bridge = participant.bridge().map(str::to_owned);
         let was_recorded = participant.requests_recording();
+        let was_paused = participant.has_halt(Halt::Paused);
         participant.merge_attributes(changes);
         participant.mark_changed();
-        let has_withdrawn_recording = was_recorded && !participant.requests_recording();
+        if participant.requests_recording() != was_recorded {
+            participant.set_halt(Halt::Stopped, false);
+        }
+        let has_resumed = was_paused && !participant.has_halt(Halt::Paused);
         let has_other_bridge = participant.bridge() != bridge.as_deref();
         let left = bridge.filter(|_| has_other_bridge);
         if left.is_some() {
@@ -324,8 +337,10 @@ impl Room {
         if has_other_bridge {
             self.note_bridge_change(index);
         }
-        if has_withdrawn_recording {
-            self.forget_halts_of_call(index);
+        // The call's gateway resumes its own recordings, and does not know those of the room.
+        if has_resumed && self.has_paused_recording(index) {
+            self.participants[index].set_halt(Halt::Paused, true);
+            self.revision += 1;
         }
         self.announce_change(index);
         if has_other_bridge {
@@ -576,6 +591,7 @@ impl Room {
 
     /// Takes a participant out of the room, and disconnects its media. Its departure is not announced yet.
     fn take(&mut self, index: usize) -> Participant {
+        self.end_recordings_of(index);
         self.stop_receiving(index);
         self.unpublish_all(index);
         // This changes the order, which is why `participants` sorts by the time of joining.

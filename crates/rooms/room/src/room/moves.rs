@@ -29,7 +29,8 @@ impl Room {
             residency,
             dispatches: self.dispatches.all().to_vec(),
             jobs: self.dispatches.jobs().to_vec(),
-            halted_recordings: self.halted_recordings.clone(),
+            recordings: self.save_requests(),
+            halted_recordings: self.save_halts(),
         }
     }
 
@@ -113,7 +114,7 @@ impl Room {
         now: Instant,
     ) {
         self.dispatches.adopt(&saved.dispatches, &saved.jobs);
-        self.halted_recordings = saved.halted_recordings.clone();
+        self.merge_recordings(saved);
         self.has_been_entered = has_been_entered;
         self.is_adopted = true;
         for participant in participants {

@@ -1,8 +1,7 @@
 //! The parts of a room that are to be recorded.
 //!
 //! Each such part is a *subject*. The room derives its subjects from its settings and its participants, and the
-//! recorder fetches the new ones with `Room::take_new_subjects`. A *halt* is the pause or stop of a subject's
-//! recording. The room saves it, so that the recording does not start again on the room's next node.
+//! recorder fetches the new ones with `Room::take_new_subjects`. `recordings.rs` has their pauses and stops.
 
 use std::collections::BTreeSet;
 
@@ -10,11 +9,12 @@ use tandem_model::{ParticipantSid, Sealed, TrackId};
 
 use super::Room;
 use crate::participant::Participant;
-use crate::{Halt, HaltedRecordings, SavedRoom};
 
-/// Begin the lasting names of [`Subject::Call`] and [`Subject::CallSpeaker`].
-const CALL: &str = "call";
-const SPEAKER: &str = "speaker";
+// These begin the lasting names of subjects. Other releases read them.
+pub(super) const CALL: &str = "call";
+pub(super) const SPEAKER: &str = "speaker";
+pub(super) const PARTICIPANT: &str = "participant";
+pub(super) const TRACKS: &str = "tracks";
 
 /// The subject of a recording. The recording ends when the room no longer has it.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -31,15 +31,17 @@ pub enum Subject {
     RecordedCaller(ParticipantSid),
 }
 
-impl SavedRoom {
-    /// Whether the automatic recording of the call with this id has been paused or stopped.
-    #[must_use]
-    pub fn has_halted_recording_of(&self, call: &str) -> bool {
-        [CALL, SPEAKER].iter().any(|kind| {
-            self.halted_recordings
-                .get(&format!("{kind} {call}"))
-                .is_some()
-        })
+impl Subject {
+    /// `None` for the whole room.
+    pub(super) fn participant(&self) -> Option<&ParticipantSid> {
+        match self {
+            Self::Room => None,
+            Self::Participant(sid)
+            | Self::Track(sid, _)
+            | Self::Call(sid)
+            | Self::CallSpeaker(sid)
+            | Self::RecordedCaller(sid) => Some(sid),
+        }
     }
 }
 
@@ -51,12 +53,14 @@ impl Room {
             || !self.known_subjects.is_empty()
             || self.has_recorder()
             || self.has_recorded_call()
+            || self.has_waiting_request()
     }
 
     /// The subjects that have appeared since this method last ran. A recording that is stopped therefore does not start
     /// again. The room itself, participants and tracks are included only if the room has [`Self::egress`].
     pub fn take_new_subjects(&mut self) -> Vec<Subject> {
-        let subjects = self.subjects();
+        let mut subjects = self.subjects();
+        subjects.retain(|one| self.known_subjects.contains(one) || !self.is_stopped(one));
         let new = subjects.difference(&self.known_subjects).cloned().collect();
         self.known_subjects = subjects;
         new
@@ -80,71 +84,13 @@ impl Room {
         }
     }
 
-    /// Whether the automatic recording of a subject has been paused or stopped, here or in a former instance.
-    #[must_use]
-    pub fn halt_of(&self, subject: &Subject) -> Option<Halt> {
-        self.halted_recordings.get(&self.lasting_name(subject)?)
-    }
-
-    /// Notes that the automatic recording of a subject is paused or stopped, or runs again. A stop lasts until the call
-    /// withdraws its request.
-    pub fn set_halt(&mut self, subject: &Subject, halt: Option<Halt>) {
-        let known = self.halt_of(subject);
-        let is_news = known != halt && known != Some(Halt::Stopped);
-        let Some(name) = self.lasting_name(subject).filter(|_| is_news) else {
-            return;
-        };
-        if self.halted_recordings.len() >= HaltedRecordings::PRUNE_LEN {
-            let present: BTreeSet<_> = self
-                .known_subjects
-                .iter()
-                .filter_map(|subject| self.lasting_name(subject))
-                .collect();
-            self.halted_recordings.retain(|name| present.contains(name));
-        }
-        match halt {
-            Some(halt) => self.halted_recordings.add(&name, halt),
-            None => self.halted_recordings.remove(&name),
-        }
-        self.revision += 1;
-        // The failover copy of each call contains the saved room. The version of the call's participant tells whether
-        // that copy has this change, so it must increase.
-        for participant in &mut self.participants {
-            if participant.call_id().is_some() {
-                participant.mark_changed();
-            }
-        }
-    }
-
-    /// Lets a call be recorded anew, once it requests that again.
-    pub(super) fn forget_halts_of_call(&mut self, index: usize) {
-        let sid = self.participants[index].sid();
-        for subject in [
-            Subject::Call(sid.clone()),
-            Subject::CallSpeaker(sid.clone()),
-        ] {
-            if let Some(name) = self.lasting_name(&subject) {
-                self.halted_recordings.remove(&name);
-            }
-        }
-        self.revision += 1;
-    }
-
-    /// Takes the halted recordings of another instance, which one of its callers has brought.
-    pub fn inherit_halts(&mut self, former: &SavedRoom) {
-        if self.sid != former.sid && !former.halted_recordings.is_empty() {
-            self.halted_recordings.merge(&former.halted_recordings);
-            self.revision += 1;
-        }
-    }
-
     /// A name for a subject that survives a move of the room. It has no sids, because they change when a participant
     /// joins again. `None` if the subject has left.
-    fn lasting_name(&self, subject: &Subject) -> Option<String> {
+    pub(super) fn lasting_name(&self, subject: &Subject) -> Option<String> {
         let (kind, sid) = match subject {
             Subject::Room => return Some("room".to_owned()),
-            Subject::Participant(sid) => ("participant", sid),
-            Subject::Track(sid, _) => ("tracks", sid),
+            Subject::Participant(sid) => (PARTICIPANT, sid),
+            Subject::Track(sid, _) => (TRACKS, sid),
             Subject::Call(sid) => (CALL, sid),
             Subject::CallSpeaker(sid) => (SPEAKER, sid),
             Subject::RecordedCaller(_) => return None,

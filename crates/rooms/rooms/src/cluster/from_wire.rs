@@ -12,7 +12,7 @@ use tandem_model::{
     WorkerId,
 };
 use tandem_room::{
-    Assignment, ClientFeatures, Dispatch, HaltedRecordings, JobKind, JobProgress, JobRecord,
+    Assignment, ClientFeatures, Dispatch, Halt, HaltedRecordings, JobKind, JobProgress, JobRecord,
     Permissions, Publishing, SavedRoom, TrackFeatures, TrackInfo, TrackKind, TrackSource,
 };
 use tandem_rtp_io::{RelayKeys, RelaySession};
@@ -25,9 +25,8 @@ use tonic::Status;
 use super::locator::{Answer, Goal, Location, Purpose, Query, Receipt, Report};
 use crate::hosted_room::MovingRoom;
 use crate::instance::Instance;
-use crate::recordings::SavedRecordings;
 use crate::{
-    ChangedCall, ChangedCalls, Checkpoint, Departure, Halt, ParticipantInfo, ParticipantKind,
+    ChangedCall, ChangedCalls, Checkpoint, Departure, ParticipantInfo, ParticipantKind,
     RecordingRequest, RemovalReason, Restrictions, RoomEvent, RoomInfo,
 };
 
@@ -278,6 +277,7 @@ pub(crate) fn saved_room(room: wire::RoomState) -> Result<Arc<SavedRoom>, Status
         }
     }
     Ok(Arc::new(SavedRoom {
+        recordings: room.recordings.into_iter().map(recording).collect(),
         halted_recordings,
         created_at: Timestamp {
             unix_nanos: room.created_unix_nanos,
@@ -342,26 +342,37 @@ fn assignment(assignment: wire::AssignmentState) -> Result<Assignment, Status> {
     })
 }
 
+fn recording(recording: wire::RecordingState) -> RecordingRequest {
+    RecordingRequest {
+        id: recording.id.into(),
+        method: recording.method.into(),
+        message: Arc::from(&*recording.request),
+        key: recording.key.into(),
+        call: recording.call_id.map(Into::into),
+    }
+}
+
 pub(crate) fn moving_room(request: wire::AdoptRequest) -> Result<MovingRoom, Status> {
     let participants = request.participants.into_iter().map(participant);
-    let recordings = request
-        .recordings
-        .into_iter()
-        .map(|recording| RecordingRequest {
-            key: recording.key.into(),
-            method: recording.method.into(),
-            message: recording.request,
-        });
+    let mut saved = Arc::unwrap_or_clone(saved_room(request.state.unwrap_or_default())?);
+    // Release 0.4.0 sends its requests beside the state, without ids, and with one pause for all.
+    if saved.recordings.is_empty() {
+        for mut one in request.recordings.into_iter().map(recording) {
+            one.id = format!("{:032x}", rand::random::<u128>()).into();
+            if request.is_recording_paused {
+                saved
+                    .halted_recordings
+                    .add(&one.lasting_name(), Halt::Paused);
+            }
+            saved.recordings.push(one);
+        }
+    }
     Ok(MovingRoom {
         name: name(&request.room)?,
-        saved: Arc::unwrap_or_clone(saved_room(request.state.unwrap_or_default())?),
+        saved,
         participants: participants.collect::<Result<_, _>>()?,
         has_been_entered: request.has_been_entered,
-        recordings: SavedRecordings {
-            requests: recordings.collect(),
-            is_paused: request.is_recording_paused,
-            is_recorded: request.is_recorded,
-        },
+        is_recorded: request.is_recorded,
     })
 }
 
@@ -493,6 +504,23 @@ mod tests {
         };
         assert!(participant(with_track("TR_1".to_owned())).is_ok());
         assert!(participant(with_track(format!("TR_{}", "x".repeat(255)))).is_err());
+    }
+
+    #[test]
+    fn paused_request_of_an_older_node() {
+        let moving = moving_room(wire::AdoptRequest {
+            room: "desk".to_owned(),
+            state: Some(wire::RoomState {
+                sid: "RM_1".to_owned(),
+                ..wire::RoomState::default()
+            }),
+            recordings: vec![wire::RecordingState::default()],
+            is_recording_paused: true,
+            ..wire::AdoptRequest::default()
+        });
+        let saved = moving.expect("valid").saved;
+        let paused = Vec::from_iter(saved.halted_recordings.with(Halt::Paused));
+        assert_eq!(paused, [saved.recordings[0].lasting_name()]);
     }
 
     #[test]

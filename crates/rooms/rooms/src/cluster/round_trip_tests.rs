@@ -14,10 +14,9 @@ use super::relayed::Entry;
 use super::{from_wire, speech, to_wire};
 use crate::hosted_room::MovingRoom;
 use crate::instance::Instance;
-use crate::recordings::SavedRecordings;
 use crate::{
     ChangedCall, ChangedCalls, Checkpoint, Departure, Join, ParticipantKind, ParticipantSink,
-    RecordingRequest, Redispatch, RemovalReason, Replaces, RoomEvent, RoomInfo,
+    Redispatch, RemovalReason, Replaces, RoomEvent, RoomInfo,
 };
 
 samples! { s,
@@ -30,9 +29,7 @@ samples! { s,
     struct Instance { created_at, residency, entry_nodes, participants, max_participants: 0 }
     struct Receipt { superseded, rivals, lease: Duration::from_secs(s.any::<u32>().into()) }
 
-    struct MovingRoom { name, saved, participants, has_been_entered, recordings }
-    struct SavedRecordings { requests, is_paused, is_recorded }
-    struct RecordingRequest { method, message, key }
+    struct MovingRoom { name, saved, participants, has_been_entered, is_recorded }
     // The notice `moved` has the destination.
     struct Checkpoint { room, saved, participant, restrictions, destination: None }
     struct Redispatch { attributes: Vec::from_iter(s.any::<BTreeMap<_, _>>()), metadata, agents, at }
@@ -89,8 +86,7 @@ fn rooms() {
         assert_eq!(read, Some(checkpoint));
 
         let read = from_wire::moving_room(s.send(&to_wire::moving_room(&room))).expect("valid");
-        assert_same_fields!(read, room, MovingRoom { name, saved, participants, has_been_entered; recordings });
-        assert_same_fields!(read.recordings, room.recordings, SavedRecordings { requests, is_paused, is_recorded });
+        assert_same_fields!(read, room, MovingRoom { name, saved, participants, has_been_entered, is_recorded });
 
         let read = from_wire::room(s.send(&to_wire::room(&info)));
         assert_eq!(read.expect("valid"), info);

@@ -4,8 +4,8 @@ use bytes::Bytes;
 use prost::Message as _;
 use tandem_model::{AgentDispatch, Attributes, OtherParty, Residency, RoomConfig, RoomName};
 use tandem_room::{
-    JobKind, JobProgress, JobRecord, Permissions, Publishing, SavedRoom, TrackInfo, TrackKind,
-    TrackSource,
+    Halt, JobKind, JobProgress, JobRecord, Permissions, Publishing, RecordingRequest, SavedRoom,
+    TrackInfo, TrackKind, TrackSource,
 };
 use tandem_wire::internal as wire;
 use tandem_wire::internal::job_state::Progress;
@@ -13,8 +13,8 @@ use tandem_wire::internal::job_state::Progress;
 use super::locator::{Answer, Goal, Location, Purpose, Query, Receipt, Report};
 use crate::hosted_room::MovingRoom;
 use crate::{
-    ChangedCalls, Checkpoint, Departure, Halt, Join, ParticipantInfo, ParticipantKind,
-    RemovalReason, Replaces, Restrictions, RoomInfo,
+    ChangedCalls, Checkpoint, Departure, Join, ParticipantInfo, ParticipantKind, RemovalReason,
+    Replaces, Restrictions, RoomInfo,
 };
 
 pub(crate) fn attributes<'a>(
@@ -244,6 +244,7 @@ fn saved_room(room: &SavedRoom) -> wire::RoomState {
     wire::RoomState {
         paused_recordings: halted(Halt::Paused),
         stopped_recordings: halted(Halt::Stopped),
+        recordings: room.recordings.iter().map(recording).collect(),
         sid: room.sid.to_string(),
         created_unix_nanos: room.created_at.unix_nanos,
         settings: Some(settings(&room.config)),
@@ -282,24 +283,27 @@ fn job(job: &JobRecord) -> wire::JobState {
     }
 }
 
+fn recording(request: &RecordingRequest) -> wire::RecordingState {
+    wire::RecordingState {
+        id: request.id.to_string(),
+        method: request.method.to_string(),
+        request: Bytes::from_owner(request.message.clone()),
+        key: request.key.to_string(),
+        call_id: request.call.as_deref().map(str::to_owned),
+    }
+}
+
 pub(crate) fn moving_room(room: &MovingRoom) -> wire::AdoptRequest {
-    let recordings = room
-        .recordings
-        .requests
-        .iter()
-        .map(|request| wire::RecordingState {
-            method: request.method.to_string(),
-            request: request.message.clone(),
-            key: request.key.to_string(),
-        });
+    let recordings = &room.saved.recordings;
+    let has_pause = room.saved.halted_recordings.with(Halt::Paused).count() > 0;
     wire::AdoptRequest {
         room: room.name.qualified().into_owned(),
         state: Some(saved_room(&room.saved)),
         participants: room.participants.iter().map(participant).collect(),
         has_been_entered: room.has_been_entered,
-        recordings: recordings.collect(),
-        is_recording_paused: room.recordings.is_paused,
-        is_recorded: room.recordings.is_recorded,
+        recordings: recordings.iter().map(recording).collect(),
+        is_recording_paused: has_pause && !recordings.is_empty(),
+        is_recorded: room.is_recorded,
     }
 }
 

@@ -13,9 +13,8 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 use super::HostedRoom;
-use crate::recorders::Recorders;
-use crate::recordings::{Recordings, SavedRecordings};
-use crate::{Checkpoint, ParticipantSink, RecordingRequest};
+use crate::recordings::FormerRecordings;
+use crate::{Checkpoint, ParticipantSink};
 
 /// For this long, a room that a newcomer has opened still becomes the successor of a lost one. After that, its own
 /// agents have a conversation, and those of the lost room have given up.
@@ -28,7 +27,8 @@ pub(crate) struct MovingRoom {
     /// The participants that are about to follow.
     pub(crate) participants: Vec<ParticipantInfo>,
     pub(crate) has_been_entered: bool,
-    pub(crate) recordings: SavedRecordings,
+    /// Whether a recorder was in the room.
+    pub(crate) is_recorded: bool,
 }
 
 /// Counts the callers and streams that have yet to ask for their place in an adopted room.
@@ -94,9 +94,9 @@ impl HostedRoom {
 
     /// Continues a room whose node was lost, with the state that one of its callers has brought.
     pub(crate) fn inherit(&mut self, former: &SavedRoom, at: Timestamp) {
-        // Paused and stopped recordings are inherited even by a room that is no heir: a caller who has objected to a
-        // recording must not get a new one.
-        self.update(|room| room.inherit_halts(former));
+        // Recordings are inherited even by a room that is no heir: a caller who has objected to a recording must not get
+        // a new one, and one that must be recorded stays so.
+        self.update(|room| room.inherit_recordings(former));
         if *self.state.sid() != former.sid {
             self.recordings.note_failover();
         }
@@ -119,7 +119,7 @@ impl HostedRoom {
             .iter()
             .filter(|participant| participant.kind.has_leg());
         self.gathering = Some(Gathering(watch::Sender::new(callers.count())));
-        self.recordings = Recordings::adopt(moving.recordings, &participants);
+        self.recordings = FormerRecordings::adopt(moving.is_recorded, &participants);
         self.residency = moving.saved.residency.clone();
         self.state.adopt(
             &moving.saved,
@@ -136,13 +136,12 @@ impl HostedRoom {
     /// Gives the room up. Its media still flows, but the next node reports its end.
     pub(crate) fn hand_over(&mut self) -> MovingRoom {
         self.update(|room| room.set_handed_over(true));
-        let is_paused = self.recorders.as_ref().is_some_and(Recorders::has_paused);
         MovingRoom {
             name: self.state.name().clone(),
             saved: self.save(),
             participants: self.state.followers(),
             has_been_entered: self.state.has_been_entered(),
-            recordings: self.recordings.save(&self.state, is_paused),
+            is_recorded: self.state.info().is_recorded,
         }
     }
 
@@ -160,14 +159,6 @@ impl HostedRoom {
             }
         }
         followers
-    }
-
-    pub(crate) fn keep_recording(&mut self, recorder: &str, request: RecordingRequest) {
-        self.recordings.add(&self.state, recorder, request);
-    }
-
-    pub(crate) fn poll_inherited_recordings(&mut self) -> SavedRecordings {
-        self.recordings.poll_inherited(&self.state)
     }
 
     pub(crate) fn continues_recordings(&self) -> bool {

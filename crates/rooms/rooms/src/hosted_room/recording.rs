@@ -1,10 +1,13 @@
-//! Keeps the pauses and stops of automatic recordings in the state of the room, which outlives this node.
+//! Passes the pauses and stops of recordings to the state of the room, which outlives this node.
 //! Also tells which band the recordings need.
 
-use tandem_room::Halt;
+use std::time::Instant;
+
+use tandem_model::ReasonCode;
 
 use super::HostedRoom;
 use crate::recorders::Recorders;
+use crate::{ChangedCalls, RecorderChange, RoomEvent};
 
 /// The least sample rate in Hz at which an agent speaks into a recording of its room.
 const EGRESS_RATE: u32 = 16_000;
@@ -18,33 +21,37 @@ impl HostedRoom {
         has_egress.then_some(EGRESS_RATE)
     }
 
-    /// Notes that the recorder with this identity is paused or stopped, or runs again. `None` means that it runs.
-    /// Returns whether the recording is an automatic one, whose state must reach the failover copies of the room's
-    /// calls.
-    pub(crate) fn set_halt(&mut self, recorder: &str, halt: Option<Halt>) -> bool {
-        // A recording that an API client has requested continues only after a planned move, and such a move asks the
-        // recorder itself whether it is paused.
-        if self.recordings.is_requested(recorder) {
-            return false;
-        }
-        let sid = self
-            .state
-            .participant(recorder)
-            .map(|recorder| recorder.sid);
-        let subject = sid.and_then(|sid| self.recorders.as_ref()?.subject_of(&sid));
-        let Some(subject) = subject else {
-            return false;
+    /// Changes the recorder with this identity. Returns the calls whose failover copies must get that.
+    pub(crate) fn change_recorder(
+        &mut self,
+        identity: &str,
+        change: RecorderChange,
+    ) -> ChangedCalls {
+        let Some(recorder) = self.state.participant(identity) else {
+            return ChangedCalls::default();
         };
-        self.update(|room| room.set_halt(&subject, halt));
-        true
+        self.update(|room| change.apply(&recorder.sid, room));
+        self.calls(None)
     }
 
-    /// Saves which recorders are paused. Called after a DTMF key, which may have paused or resumed all recordings.
+    /// Called after a DTMF key, which may have paused or resumed all recordings.
     pub(crate) fn follow_pauses(&mut self) {
-        let pauses = self.recorders.as_ref().map(Recorders::pauses);
-        for (sid, is_paused) in pauses.unwrap_or_default() {
-            if let Some(recorder) = self.state.identity(&sid).map(str::to_owned) {
-                self.set_halt(&recorder, is_paused.then_some(Halt::Paused));
+        let changes = self.recorders.as_ref().map(Recorders::take_changes);
+        if let Some(changes) = changes.filter(|all| !all.is_empty()) {
+            // In one update, so that no recorder runs in between.
+            self.update(|room| {
+                for (recorder, change) in changes {
+                    change.apply(&recorder, room);
+                }
+            });
+        }
+    }
+
+    /// Has waiting requests tried again, and tells the calls whose recordings are given up.
+    pub(super) fn retry_requests(&mut self, now: Instant) {
+        for call in self.update(|room| room.give_up_requests(now)) {
+            if let Some(sink) = self.sink_by_participant.get(&call) {
+                sink.room_event(RoomEvent::Fault(ReasonCode::RecordingInterrupted));
             }
         }
     }

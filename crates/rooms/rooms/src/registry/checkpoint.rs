@@ -106,7 +106,13 @@ fn restoring_changes<'a>(
         .filter(|(name, value)| current.get(*name) != Some(value))
         .map(|(name, value)| (&**name, &**value));
     // The call may have met its other party at this join. Undoing that would let either stay without the other.
-    let of_room = [attribute::BRIDGED_CALL_ID, attribute::BRIDGE_WAIT_SECONDS];
+    // The room also knows better whether the call's recording is halted.
+    let of_room = [
+        attribute::BRIDGED_CALL_ID,
+        attribute::BRIDGE_WAIT_SECONDS,
+        attribute::RECORDING_PAUSED,
+        attribute::RECORDING_STOPPED,
+    ];
     cleared
         .chain(set)
         .filter(|(name, _)| !of_room.contains(name))

@@ -7,31 +7,28 @@
 use std::sync::Arc;
 
 use tandem_model::{RoomName, Sealed, Timestamp};
-use tandem_room::{Halt, RoomSnapshot, Subject};
+use tandem_room::{RoomSnapshot, Subject};
 
 use super::{NoSuchRoom, Rooms};
 use crate::join::ParticipantHandle;
-use crate::{ChangedCalls, ChangedRooms, RecorderSink, RecordingRequest};
+use crate::{ChangedCalls, ChangedRooms, RecorderChange, RecorderSink, RecordingRequest};
 
 /// The parts of a room that may need a recording now.
 pub struct NewSubjects {
     pub subjects: Vec<Subject>,
-    /// The part of `subjects` whose recordings must begin paused.
-    pub paused: Vec<Subject>,
     pub room: RoomSnapshot,
     /// LiveKit's `RoomEgress` of the room.
     pub egress: Option<Sealed>,
-    /// The recordings that API clients have started on the room's former node. Each is repeated here until
-    /// [`Rooms::keep_recording`] names it, or all participants have arrived.
-    pub inherited: Vec<RecordingRequest>,
-    /// Whether a recording was paused on the former node of a planned move, so that all new ones must begin paused.
-    pub is_paused: bool,
+    /// The requests of API clients whose recordings were interrupted. Each is returned again and again, until
+    /// [`Rooms::add_recorder`] gets it or the room gives it up.
+    pub interrupted: Vec<RecordingRequest>,
     /// Whether the room has just moved or failed over, so that its former node may have files of these subjects.
     pub is_continuation: bool,
 }
 
 impl Rooms {
     /// Adds a hidden participant that receives all audio until `subject` is gone. It must leave after that.
+    /// `request` is `None` for an automatic recording.
     ///
     /// # Errors
     /// [`NoSuchRoom`].
@@ -40,28 +37,35 @@ impl Rooms {
         name: &RoomName,
         identity: &str,
         subject: Subject,
+        request: Option<RecordingRequest>,
         sink: Arc<dyn RecorderSink>,
         at: Timestamp,
     ) -> Result<ParticipantHandle, NoSuchRoom> {
-        let participant = self.change(name, |room| room.add_recorder(identity, subject, sink, at));
+        let participant = self.change(name, |room| {
+            room.add_recorder(identity, subject, request, sink, at)
+        });
         Ok(ParticipantHandle::new(
             name.clone(),
             participant.ok_or(NoSuchRoom)?,
         ))
     }
 
-    /// Stores the request behind the recorder with this identity, so that the room's next node can repeat it.
-    pub fn keep_recording(&self, name: &RoomName, recorder: &str, request: RecordingRequest) {
-        self.change(name, |room| room.keep_recording(recorder, request));
-    }
-
-    /// Notes that the recorder with this identity is paused or stopped, or runs again, so that a recording which takes its
-    /// place after a failure begins in the same state.
-    pub fn set_halt(&self, name: &RoomName, recorder: &str, halt: Option<Halt>) -> ChangedCalls {
-        let calls = self.change(name, |room| {
-            room.set_halt(recorder, halt).then(|| room.calls(None))
-        });
-        calls.flatten().unwrap_or_default()
+    /// Pauses, resumes or stops the recorder with this identity. `None` if its room has just been handed to another node,
+    /// which would not learn of the change.
+    #[must_use]
+    pub fn change_recorder(
+        &self,
+        name: &RoomName,
+        identity: &str,
+        change: RecorderChange,
+    ) -> Option<ChangedCalls> {
+        let mut shard = self.shard(name);
+        let leaving = shard.leaving_by_name.get(name);
+        if leaving.is_some_and(|room| room.state().participant(identity).is_some()) {
+            return None;
+        }
+        let calls = shard.change(name, |room| room.change_recorder(identity, change));
+        Some(calls.unwrap_or_default())
     }
 
     /// The rooms that may have new subjects for recordings.
@@ -75,14 +79,11 @@ impl Rooms {
     pub fn take_new_subjects(&self, name: &RoomName) -> Option<NewSubjects> {
         self.change(name, |room| {
             let subjects = room.take_new_subjects();
-            let inherited = room.poll_inherited_recordings();
-            let has_news = !subjects.is_empty() || !inherited.requests.is_empty();
-            let is_paused = |one: &&Subject| room.state().halt_of(one) == Some(Halt::Paused);
+            let interrupted = room.state().waiting_requests();
+            let has_news = !subjects.is_empty() || !interrupted.is_empty();
             has_news.then(|| NewSubjects {
-                paused: subjects.iter().filter(is_paused).cloned().collect(),
                 subjects,
-                inherited: inherited.requests,
-                is_paused: inherited.is_paused,
+                interrupted,
                 is_continuation: room.continues_recordings(),
                 room: room.state().snapshot(),
                 egress: room.state().egress().cloned(),

@@ -115,6 +115,7 @@ impl LiveCall {
                 .attributes
                 .insert(attribute::TRACEPARENT.into(), parent.into());
         }
+        self.script.carry_pause(&mut entry.attributes);
         // Rules and callbacks give bare names.
         entry.room = entry.room.in_project(self.id.project());
         let is_announced = node.config.recording_announcement.is_some() && !is_resumed;

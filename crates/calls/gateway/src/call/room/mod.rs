@@ -150,6 +150,22 @@ impl RoomParticipant {
         }
     }
 
+    pub(super) fn is_recording_paused(&self, services: &Services) -> bool {
+        self.read_attributes(services, |all| {
+            all.contains_key(attribute::RECORDING_PAUSED)
+        })
+    }
+
+    /// For a call that leaves for another room: notes in its record if an API client records it in this one.
+    fn note_recordings_left(&self, call: &CallId, services: &Services) {
+        let record = services.plane.calls().get(call);
+        let room = record.and_then(|record| self.save_room(&record, services));
+        let mut requests = room.iter().flat_map(|room| &room.recordings);
+        if requests.any(|request| request.concerns(call.as_str())) {
+            services.notice(call, ReasonCode::RecordingLeftBehind);
+        }
+    }
+
     /// Changes attributes. An empty value removes one.
     pub(super) fn set_attributes(&mut self, attributes: &[(&str, &str)], services: &Services) {
         match self {

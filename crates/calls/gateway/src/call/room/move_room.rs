@@ -127,6 +127,7 @@ fn change_room(
         attributes.remove(name);
     }
     attributes.extend(role.map(|role| (attribute::CONFERENCE.into(), role.to_attribute().into())));
+    call.script.carry_pause(&mut attributes);
     // The new room announces its own recording.
     let is_announced = cx.config.recording_announcement.is_some();
     let announcement = Announcement::new(&mut attributes, is_announced);
@@ -150,6 +151,7 @@ fn change_room(
     let audio = relayed_audio(call.profile(), &call.media);
     let participant = enter(call, join, audio, cx)?;
     let mut former = std::mem::replace(&mut call.participant, participant);
+    former.note_recordings_left(&call.id, cx.services);
     former.part(&call.info, cx.services);
     call.participant.succeed(former, cx.services);
     let calls = cx.services.plane.calls();

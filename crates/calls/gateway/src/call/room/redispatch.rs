@@ -1,7 +1,7 @@
 //! Takes a call that is in a room to the destination of the rule at which it continues.
 //!
-//! A call that has a room of its own keeps that room where it can, and only gets other attributes and agents. A recording
-//! belongs to a room, so it then stays one file, and stays paused. Every other call leaves its room, and enters the next
+//! A call that has a room of its own keeps that room where it can, and only gets other attributes and agents. Its recording
+//! then stays one file. Every other call leaves its room, and enters the next
 //! like a new call.
 
 use std::time::Instant;
@@ -76,9 +76,12 @@ fn changes_for_next_rule(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispa
         .keys()
         .filter(|name| is_setting_of_rule(name) && !entry.attributes.contains_key(*name))
         .map(|name| (name.to_string(), String::new()));
+    // A change of that attribute would lift the stop.
+    let is_stopped = present.contains_key(attribute::RECORDING_STOPPED);
     let added = entry
         .attributes
         .iter()
+        .filter(|(name, _)| !is_stopped || ***name != *attribute::RECORDING)
         .filter(|(name, _)| !present.contains_key(*name) || is_set_by_next_rule(call, name))
         .map(|(name, value)| (name.to_string(), value.to_string()));
     let config = call.side.rule()?.spec.room.config.as_ref();
@@ -117,12 +120,7 @@ pub(in crate::call) fn leave_room(call: &mut LiveCall, services: &Services) {
     {
         attributes.remove(name);
     }
-    // The next room would begin a new recording, although somebody has paused or stopped this one.
-    let record = services.plane.calls().get(&call.id);
-    let room = record.and_then(|record| call.participant.save_room(&record, services));
-    if room.is_some_and(|room| room.has_halted_recording_of(call.id.as_str())) {
-        attributes.insert(attribute::RECORDING.into(), "false".into());
-    }
+    call.participant.note_recordings_left(&call.id, services);
     call.info.from_headers = attributes.into_iter().collect();
     if call.info.bridge.is_some() {
         // The room then hangs up a callee that the caller has been talking to.

@@ -282,7 +282,9 @@ impl ScriptRunner<'_> {
         let owner = self.pool_owner();
         let is_resumed = self.is_resumed;
         let leg = self.media.leg()?;
-        let request = recordings::leg_request(&spec, leg, codec_rate, is_resumed, call, services)?;
+        let mut request =
+            recordings::leg_request(&spec, leg, codec_rate, is_resumed, call, services)?;
+        request.is_paused |= self.participant.is_recording_paused(services);
         let application = self.script.application(call, services);
         let callback = spec.transcribe_callback.clone();
         let Running {

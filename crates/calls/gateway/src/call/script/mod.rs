@@ -25,7 +25,8 @@ use std::time::Instant;
 
 use tandem_audio::Sound;
 use tandem_model::{
-    AllowedDestinations, AnchoredClock, Digits, ReasonCode, StreamSpec, Timestamp, attribute,
+    AllowedDestinations, AnchoredClock, Attributes, Digits, ReasonCode, StreamSpec, Timestamp,
+    attribute,
 };
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
@@ -49,6 +50,7 @@ use super::hold::CallHold;
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
+use super::room::RoomParticipant;
 use super::{CallContext, LiveCall, Side};
 use crate::callbacks::Fields;
 use crate::command::ScriptEvent;
@@ -216,6 +218,26 @@ impl CallScript {
     pub(super) fn handle_key_of_room(&self, key: char) {
         if let Some(running) = &self.running {
             running.recordings.handle_key(key);
+        }
+    }
+
+    /// Keeps the pause of the script's recordings in step with that of the call in its room.
+    pub(super) fn share_pause(&mut self, participant: &mut RoomParticipant, services: &Services) {
+        if let Some(running) = &mut self.running
+            && !running.has_call_ended
+            && participant.id().is_some()
+        {
+            running.recordings.share_pause(participant, services);
+        }
+    }
+
+    /// Adds the pause of the script's recordings to the attributes with which the call enters a room. Its former room may
+    /// not have learned of it yet.
+    pub(super) fn carry_pause(&mut self, attributes: &mut Attributes) {
+        if let Some(running) = &mut self.running
+            && running.recordings.has_pause()
+        {
+            attributes.insert(attribute::RECORDING_PAUSED.into(), "true".into());
         }
     }
 
@@ -388,6 +410,7 @@ pub(super) struct ScriptRunner<'a> {
     script: &'a mut CallScript,
     call: CallProfile<'a>,
     media: &'a CallMedia,
+    participant: &'a RoomParticipant,
     hold: &'a CallHold,
     clock: AnchoredClock,
     /// The time of the call's end, by its clock.
@@ -418,6 +441,7 @@ impl LiveCall {
             },
             script: &mut self.script,
             media: &self.media,
+            participant: &self.participant,
             hold: &self.hold,
             clock: self.parts.details.clock(),
             ended: self.parts.details.ended(),
@@ -549,7 +573,7 @@ pub(super) fn handle_event(
             running.listening.handle_result(request, result)
         }
         // `poll_action` asks the recordings.
-        (ScriptEvent::RecordingEnded, Some(_)) => {}
+        (ScriptEvent::RecordingChanged, Some(_)) => {}
     }
     call.drive(cx);
 }

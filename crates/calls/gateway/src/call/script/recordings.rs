@@ -1,10 +1,14 @@
 //! The recordings that a script asks for, and their status callbacks.
+//!
+//! They take the audio from the call's leg, and so are not in its room. They share their pause with the recordings there
+//! through [`attribute::RECORDING_PAUSED`], by the same rule: the pause of one pauses the call, and so all others.
 
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, Timestamp};
+use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, Timestamp, attribute};
 use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingError, RecordingId};
+use tandem_rooms::RecorderChange;
 use tandem_rtp_io::LegId;
 use tandem_twiml::{
     RecordingEvent, RecordingScope, RecordingSource, RecordingSpec, Script, rfc2822,
@@ -14,6 +18,7 @@ use super::application::Application;
 use super::transcription::MessageTranscription;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
+use crate::call::room::RoomParticipant;
 use crate::callbacks::{Fields, field};
 use crate::command::ScriptEvent;
 use crate::services::{Recordings, Services};
@@ -29,11 +34,15 @@ pub(super) struct CallRecordings {
     result: Fields,
     /// The fields of the last recording beside the verbs, for the call's last status callback.
     result_of_call: Fields,
+    /// Whether the pause of a recording has ended, and the call's participant has yet to learn that.
+    has_resumed: bool,
 }
 
 struct RunningRecording {
     scope: RecordingScope,
     leg: LegRecording,
+    /// Whether it has a pause of its own, and does not just follow that of the call.
+    is_paused: bool,
     url: String,
     began: Instant,
     transcription: Option<MessageTranscription>,
@@ -49,7 +58,7 @@ struct Reporter {
 }
 
 impl CallRecordings {
-    /// Returns the `RecordingUrl`, or `None` if the recording cannot begin. [`ScriptEvent::RecordingEnded`] follows at its end.
+    /// Returns the `RecordingUrl`, or `None` if the recording cannot begin. [`ScriptEvent::RecordingChanged`] follows at its end.
     pub(super) fn start(
         &mut self,
         scope: RecordingScope,
@@ -74,6 +83,9 @@ impl CallRecordings {
         if spec.source == RecordingSource::Record {
             leg.detect_speech();
         }
+        let (sender, slot) = (node.command_sender.clone(), call.slot);
+        leg.on_request(move || ScriptEvent::RecordingChanged.post(slot, &sender));
+        let is_paused = spec.is_paused;
         let id = leg.id();
         let account = application.signer.name();
         let url = format!(
@@ -89,11 +101,10 @@ impl CallRecordings {
         };
         let recorder = recorder.clone();
         let sender = node.command_sender.clone();
-        let slot = call.slot;
         let task = async move {
             let ending = async {
                 let ended = recorder.ended(id).await;
-                ScriptEvent::RecordingEnded.post(slot, &sender);
+                ScriptEvent::RecordingChanged.post(slot, &sender);
                 ended.ok()?.length()
             };
             let (length, ()) =
@@ -109,6 +120,7 @@ impl CallRecordings {
         self.running.push(RunningRecording {
             scope,
             leg,
+            is_paused,
             url: url.clone(),
             began,
             transcription: None,
@@ -128,6 +140,9 @@ impl CallRecordings {
             .running
             .extract_if(.., |recording| recording.scope == scope)
         {
+            // A pause ends with a stop on request, but outlasts a verb, as when the caller is transferred.
+            let is_stopped = scope == RecordingScope::Call || ended.leg.has_ended();
+            self.has_resumed |= ended.is_paused && is_stopped;
             let result = match scope {
                 RecordingScope::Verb => &mut self.result,
                 RecordingScope::Call => &mut self.result_of_call,
@@ -175,11 +190,51 @@ impl CallRecordings {
         }
     }
 
+    /// Whether a recording has a pause of its own.
+    pub(super) fn has_pause(&mut self) -> bool {
+        self.take_changes();
+        self.running.iter().any(|recording| recording.is_paused)
+    }
+
+    fn take_changes(&mut self) {
+        for recording in &mut self.running {
+            if let Some(change) = recording.leg.take_change() {
+                recording.is_paused = change == RecorderChange::Pause;
+                self.has_resumed |= !recording.is_paused;
+            }
+        }
+    }
+
+    /// Passes the pauses of these recordings to the call's participant, and its pause to them.
+    pub(super) fn share_pause(&mut self, participant: &mut RoomParticipant, services: &Services) {
+        if self.running.is_empty() && !self.has_resumed {
+            return;
+        }
+        let has_pause = self.has_pause();
+        let has_resumed = std::mem::take(&mut self.has_resumed);
+        if (has_pause || has_resumed) && has_pause != participant.is_recording_paused(services) {
+            let value = if has_pause { "true" } else { "" };
+            participant.set_attributes(&[(attribute::RECORDING_PAUSED, value)], services);
+        }
+        // The room may have kept the pause for a recording of its own.
+        let is_paused = has_pause || participant.is_recording_paused(services);
+        for recording in &self.running {
+            recording.leg.set_paused(is_paused);
+        }
+    }
+
     /// Tells the script of speech, pauses and ends, which happen on other threads.
     pub(super) fn update(&mut self, script: &mut Script, now: Instant) {
+        self.take_changes();
         let mut ended = Vec::new();
-        for RunningRecording { scope, leg, .. } in &self.running {
-            script.handle_recording_pause(*scope, leg.is_paused());
+        for RunningRecording {
+            scope,
+            leg,
+            is_paused,
+            ..
+        } in &self.running
+        {
+            script.handle_recording_pause(*scope, *is_paused);
             if let (RecordingScope::Verb, Some(at)) = (scope, leg.last_speech_at()) {
                 script.handle_speech(at);
             }

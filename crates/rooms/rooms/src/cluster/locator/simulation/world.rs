@@ -19,7 +19,6 @@ use super::network::{NODES, Network};
 use crate::cluster::{from_wire, to_wire};
 use crate::hosted_room::MovingRoom;
 use crate::instance::Instance;
-use crate::recordings::SavedRecordings;
 
 /// The mean time between two verdicts of a node's failure detector.
 const DETECTION: Duration = Duration::from_secs(2);
@@ -382,11 +381,12 @@ impl World {
                 residency: room.residency,
                 dispatches: Vec::new(),
                 jobs: Vec::new(),
+                recordings: Vec::new(),
                 halted_recordings: HaltedRecordings::default(),
             },
             participants: Vec::new(),
             has_been_entered: true,
-            recordings: SavedRecordings::default(),
+            is_recorded: false,
         };
         self.request(
             [id, to],
