@@ -306,9 +306,14 @@ impl AudioCheck {
 
     fn handle_silence(&mut self, may_offer: bool, now: Instant) -> Option<AudioStep> {
         let is_open = self.verdict == MovedAudio::Awaited && self.before != PeerAudio::Paused;
+        // A peer sends a few packets to the address in the SDP before it latches onto another one, which may also be the
+        // port that an offer has just left. So a burst only counts for a peer that may be silent by itself, and had one source.
+        let may_have_latched = self.heard_after.is_none()
+            || self.before == PeerAudio::Steady
+            || self.partition == Partition::Healed;
         // Nothing tells whether a peer that may be silent by itself has latched onto the former gateway. So it gets one offer
         // when that has stopped.
-        let max_offers = if is_open && self.heard_after.is_none() {
+        let max_offers = if is_open && may_have_latched {
             WAITS.len() - 1
         } else {
             usize::from(is_open || self.partition == Partition::Healed)
@@ -476,9 +481,20 @@ mod tests {
     }
 
     #[test]
-    fn caller_who_mutes_right_after_the_move_has_been_heard() {
-        let expected = (vec![Offer, Report], Arrived { offers: 0 });
+    fn steady_caller_who_is_heard_only_briefly_gets_all_offers_and_stays() {
+        let expected = (vec![Offer, Offer, Offer, Report], Arrived { offers: 0 });
         assert_eq!(silent_steps(Steady, AudioCheck::handle_audio), expected);
+    }
+
+    #[test]
+    fn caller_with_pauses_who_is_heard_gets_all_offers_only_after_an_overlap() {
+        let offers = |prepare| silent_steps(Intermittent, prepare).0.len() - 1;
+        assert_eq!(offers(AudioCheck::handle_audio), 1);
+        let heard_in_overlap = |check: &mut AudioCheck| {
+            check.handle_audio();
+            check.handle_overlap();
+        };
+        assert_eq!(silent_steps(Intermittent, heard_in_overlap).0.len() - 1, 3);
     }
 
     #[test]
