@@ -155,16 +155,6 @@ impl Outbound {
         planner.plan(&request, Stage::Placement).collect()
     }
 
-    /// The [`OutboundRequest::room_gateway`] of a call on behalf of one at this gateway, whose room is at `host`. If that
-    /// node is no gateway, the two calls still share one.
-    #[must_use]
-    pub fn gateway_for_second_leg(&self, host: Option<NodeId>) -> NodeId {
-        let own = self.nodes.plane().node_id();
-        let is_gateway = |host| self.nodes.gateways().iter().any(|one| one.node == host);
-        host.filter(|host| *host != own && is_gateway(*host))
-            .unwrap_or(own)
-    }
-
     /// Whether the plan of a call lets it leave from this gateway, over its present trunk.
     #[must_use]
     pub fn leaves_from_here(&self, request: &OutboundRequest) -> bool {

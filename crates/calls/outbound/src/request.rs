@@ -31,7 +31,7 @@ pub struct OutboundRequest {
     pub participant: OutboundParticipant,
     /// The preferred region of the gateway. Only the node that chooses the gateway reads it.
     pub region: Option<Region>,
-    /// The gateway that has the call's room or its caller, if that is known. Only the node that chooses the gateway reads it.
+    /// The gateway of the call's caller, or else that of its room, if that is known. Only the node that chooses the gateway reads it.
     pub room_gateway: Option<NodeId>,
     /// The regions that the call never leaves: those of its country's route, and of the call that it continues.
     pub residency: Residency,

@@ -35,7 +35,6 @@ pub(super) fn request(
 ) -> OutboundRequest {
     let plane = &node.services.plane;
     let id = node.new_call_id(first.id.project());
-    let host = node.cluster.known_host(&room);
     let mut request = OutboundRequest::new(id, dial, room, plane.revision());
     let participant = &mut request.participant;
     if hides_number {
@@ -46,7 +45,7 @@ pub(super) fn request(
     participant.hide_phone_number = hides_number;
     participant.dialtone = Some(Dialtone::Etsi);
     OutboundRequest {
-        room_gateway: Some(node.services.outbound.gateway_for_second_leg(host)),
+        room_gateway: Some(plane.node_id()),
         residency: first.residency(),
         inheritance: inheritance(first, early_media, node.services),
         correlation_id: Some(first.correlation_id()),

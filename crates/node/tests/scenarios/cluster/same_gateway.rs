@@ -1,4 +1,4 @@
-//! A callee is called from the gateway of its room, so that its audio needs no relay.
+//! A callee is called from the gateway of its caller, or else of its room, so that its audio needs no relay.
 
 use serde_json::{Value, json};
 use tandem_rtp_proto::Codec;
@@ -10,7 +10,7 @@ use crate::support::twirp_write;
 use crate::trunk_monitoring::{scripted_carrier, senders};
 
 #[test]
-fn callee_leaves_from_the_gateway_of_its_room() {
+fn callee_leaves_from_the_gateway_of_its_caller_or_room() {
     let cluster = Cluster::start();
     let carrier = scripted_carrier(false);
     let trunk =
@@ -43,12 +43,12 @@ fn callee_leaves_from_the_gateway_of_its_room() {
 
     let caller = Phone::new(cluster.sip(2), "200", "100", Codec::Pcmu, 440.0);
     caller.invite(1, "");
-    assert_eq!(gateway_of_call(0), cluster.ip(1));
+    assert_eq!(gateway_of_call(0), cluster.ip(2));
     assert_explains("reaches node 3, that call leaves from there too");
 
     // A call does not wait long for the node that knows its room, so a busy machine may need another try.
     let mut calls = 0;
-    until("a requested call leaves from there too", || {
+    until("a requested call leaves from the room's gateway", || {
         assert_eq!(dial(cluster.http(0), trunk, "sales").0, 200);
         calls += 1;
         (gateway_of_call(calls) == cluster.ip(1)).then_some(())
