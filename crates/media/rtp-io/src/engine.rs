@@ -37,7 +37,7 @@ use crate::dropped::DropReason;
 use crate::event::{MediaEvent, MediaEvents};
 use crate::handover::Handover;
 use crate::id::{LegId, MixId};
-use crate::leg::{Leg, Route, Work};
+use crate::leg::{Leg, Route, Work, prefetch_legs};
 use crate::mixer::Mixer;
 use crate::ntp::ntp_now;
 use crate::port_table::{LatePackets, PortTable};
@@ -578,7 +578,7 @@ impl Engine {
         // Collected, because finding the legs costs as much as each of the passes over them.
         let mut legs = Vec::with_capacity(2 * PREFETCHED_MIXES);
         legs.extend(indexes.filter_map(|index| self.legs[index].as_deref()));
-        Leg::prefetch(&legs, work);
+        prefetch_legs(&legs, work);
     }
 
     fn run_mix(&mut self, members: &[usize], now: Instant) {

@@ -56,7 +56,7 @@ use crate::stats::{LegStats, StatsDelta};
 use crate::track::TrackOutput;
 use crate::transcoder::Transcoder;
 
-pub(crate) use self::prefetch::Work;
+pub(crate) use self::prefetch::{Work, prefetch_legs};
 pub(crate) use self::route::Route;
 
 /// A placeholder for an unknown address; nothing is sent to it.

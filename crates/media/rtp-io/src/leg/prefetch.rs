@@ -12,29 +12,27 @@ pub(crate) enum Work {
     Send,
 }
 
-impl Leg {
-    /// Loads the state of legs into the cache. Each pass follows the pointers that the one before has loaded.
-    pub(crate) fn prefetch(legs: &[&Self], work: Work) {
-        legs.iter().copied().for_each(prefetch);
-        for leg in legs {
-            if let Some(sockets) = leg.sockets() {
-                prefetch(sockets.rtp().as_ref());
-            }
-            leg.reception.as_deref().into_iter().for_each(prefetch);
-            if let Work::Send = work {
-                leg.transcoder.prefetch_history();
-            }
+/// Loads the state of legs into the cache. Each pass follows the pointers that the one before has loaded.
+pub(crate) fn prefetch_legs(legs: &[&Leg], work: Work) {
+    legs.iter().copied().for_each(prefetch);
+    for leg in legs {
+        if let Some(sockets) = leg.sockets() {
+            prefetch(sockets.rtp().as_ref());
         }
-        for leg in legs {
-            let Some(reception) = &leg.reception else {
-                continue;
-            };
-            match work {
-                Work::Receive => reception.jitter.prefetch_push(),
-                Work::Send => {
-                    reception.jitter.prefetch_pop();
-                    leg.transcoder.prefetch_frame();
-                }
+        leg.reception.as_deref().into_iter().for_each(prefetch);
+        if let Work::Send = work {
+            leg.transcoder.prefetch_history();
+        }
+    }
+    for leg in legs {
+        let Some(reception) = &leg.reception else {
+            continue;
+        };
+        match work {
+            Work::Receive => reception.jitter.prefetch_push(),
+            Work::Send => {
+                reception.jitter.prefetch_pop();
+                leg.transcoder.prefetch_frame();
             }
         }
     }
