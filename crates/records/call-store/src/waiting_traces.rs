@@ -18,7 +18,7 @@ use crate::{Retention, codec};
 /// How long after the end of a call its trace is stored. The answer to its BYE and late packets come in between.
 const TRACE_DELAY: Duration = Duration::from_secs(2);
 /// The memory of the waiting traces, above which the oldest are stored early. That is about 6,000 traces, and the default
-/// capture has forgotten a call after half as many, so a longer wait would add nothing to them.
+/// capture has forgotten a call after fewer, so a longer wait would add nothing to them.
 const MAX_WAITING_BYTES: usize = 8 << 20;
 /// The most stored traces whose callbacks are waited for.
 const MAX_UNFINISHED: usize = 10_000;
@@ -81,7 +81,7 @@ impl WaitingTraces {
         self.add(record, is_left_out);
     }
 
-    /// Takes the trace of an ended call. One that should be stored and is not is counted as `without-trace`.
+    /// Takes the trace of an ended call. One that should be stored and is not, or has lost its beginning, is counted as `without-trace`.
     pub(crate) fn add(&mut self, record: &CallRecord, is_left_out: bool) {
         let has_failed = has_failed(record);
         if self.retention.of_trace(has_failed).is_zero() {
@@ -95,6 +95,10 @@ impl WaitingTraces {
             self.missed += 1;
             return;
         };
+        let is_whole = |id: &str| self.capture.is_whole_call(id.as_bytes());
+        if record.times.answered.is_some() && !record.sip_call_ids().any(is_whole) {
+            self.missed += 1;
+        }
         let waiting = Waiting {
             due: now + TRACE_DELAY,
             key: codec::record::key(record),
@@ -214,6 +218,27 @@ mod tests {
 
     use super::*;
     use crate::entries::tests::answered_at;
+
+    #[test]
+    fn trace_that_has_lost_its_beginning_is_counted() {
+        let record = answered_at(Timestamp::default());
+        let address = (Ipv4Addr::LOCALHOST, 5060).into();
+        let flow = Flow::new(Transport::Udp, address, address);
+        let bye = format!("BYE sip:a SIP/2.0\r\ni: {}\r\n\r\n", record.sip_call_id);
+        for is_whole in [true, false] {
+            let capture = Capture::new(Bounds::default());
+            if is_whole {
+                capture.begin(record.sip_call_id.as_bytes(), record.id.project());
+            }
+            capture.sent(&bye.clone().into(), flow, Instant::now());
+            let mut traces = WaitingTraces::new(capture, Retention::default());
+            traces.add(&record, false);
+            assert_eq!(
+                (traces.queue.len(), traces.missed),
+                (1, u64::from(!is_whole))
+            );
+        }
+    }
 
     #[test]
     fn full_queue_stores_early_and_drops_nothing() {

@@ -267,6 +267,15 @@ impl Capture {
         Some(joined)
     }
 
+    /// Whether the trace of a call has been kept since the call began here. Later messages of a dropped trace begin another one.
+    #[must_use]
+    pub fn is_whole_call(&self, sip_call_id: &[u8]) -> bool {
+        let store = self.store();
+        store
+            .get(sip_call_id)
+            .is_some_and(|(trace, _)| trace.is_call)
+    }
+
     /// How many entries a `Call-ID` has had, including those that were left out. Copies nothing.
     #[must_use]
     pub fn count_entries(&self, sip_call_id: &[u8]) -> usize {

@@ -37,7 +37,7 @@ const SHARE_OF_INDEX: usize = 5;
 pub struct Bounds {
     /// The most `Call-ID`s; 10,000 by default. 0 turns the capture off.
     pub calls: usize,
-    /// Octets of memory; 16 MiB by default, enough for about 2,500 answered calls. Four fifths are reserved at the
+    /// Octets of memory; 32 MiB by default, enough for the 5,000 calls of the default ports. Four fifths are reserved at the
     /// start for messages, and the rest is for their index. Ended calls, and messages outside calls, are dropped first.
     pub octets: usize,
     /// The most messages of one call; 200 by default. The first ones are always kept.
@@ -50,7 +50,7 @@ impl Default for Bounds {
     fn default() -> Self {
         Self {
             calls: 10_000,
-            octets: 16 << 20,
+            octets: 32 << 20,
             call_messages: 200,
             call_octets: 64 << 10,
         }
