@@ -260,8 +260,8 @@ impl EgressService {
         Ok(self.shown(context, &orphan).into())
     }
 
-    /// Deletes a recording at the running nodes that have it in their own index. One that fails to delete its copy is noted
-    /// as missing. It tries again when it finds the tombstone, as do the nodes that are down.
+    /// Deletes a recording at the running nodes that have it in their own index, and fails if one of them cannot. A node that
+    /// does not answer deletes its copy when it finds the tombstone.
     async fn delete_at_node(
         &self,
         context: &Context,
@@ -278,16 +278,31 @@ impl EgressService {
             .await?;
         if !context.is_forwarded {
             let asked = Request::protobuf(context, request);
-            let method = (SERVICE, "DeleteEgress");
             let mut deletions = Vec::new();
             for (node, is_running) in self.forwarder.other_members() {
                 if is_running {
-                    deletions.push(self.forwarder.ask_node(node, method, &asked, NODE_TIMEOUT));
+                    deletions.push(self.delete_copy(node, &asked));
                 }
             }
-            join_all(deletions).await;
+            for deleted in join_all(deletions).await {
+                deleted?;
+            }
         }
         Ok(answer)
+    }
+
+    async fn delete_copy(&self, node: u64, asked: &Request) -> Result<(), ApiError> {
+        let deleted = self
+            .forwarder
+            .to_node(node, (SERVICE, "DeleteEgress"), asked);
+        match tokio::time::timeout(NODE_TIMEOUT, deleted).await {
+            Ok(Ok(_)) => {}
+            Ok(Err(error)) if error.code == Code::NotFound => {}
+            // The error of a request that has not reached its node says whether it may have been applied.
+            Ok(Err(error)) if !error.meta.contains_key("applied") => return Err(error),
+            Ok(Err(_)) | Err(_) => asked.context.missing_nodes.add([node]),
+        }
+        Ok(())
     }
 
     /// Keeps a node that has just come back from serving a recording that was deleted meanwhile.
