@@ -38,7 +38,13 @@ impl CallService {
         let to = &request.destination_room;
         context.caller.check(Grant::MoveTo { from, to })?;
         let (room, destination) = two_rooms(context, from, to)?;
-        let participant = participant_of(&self.rooms, &room, &request.identity).await?;
+        let participant = match participant_of(&self.rooms, &room, &request.identity).await {
+            // All nodes get a forwarded request, and the call's gateway may have moved it already.
+            Err(error) if context.is_forwarded && error.code == Code::NotFound => {
+                return Err(unknown_call(error.message));
+            }
+            found => found?,
+        };
         if participant.kind == ParticipantKind::Stream {
             let text = "identity names a media stream, which cannot move: add a stream to destination_room";
             return Err(ApiError::new(Code::FailedPrecondition, text));
