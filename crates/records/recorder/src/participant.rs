@@ -90,8 +90,6 @@ pub(crate) struct Participant {
 pub(crate) struct State {
     pub(crate) timeline: Timeline,
     pub(crate) is_paused: bool,
-    /// Whether DTMF keys caused the pause. A recording of the same room that starts meanwhile then starts paused too.
-    is_paused_by_keys: bool,
     /// A pause or resumption that is in effect, but that the room or the gateway has yet to take.
     change: Option<RecorderChange>,
     /// Whether the recording ends because this process stops, so that the next one continues it.
@@ -108,7 +106,6 @@ pub(crate) struct State {
 impl State {
     fn request_pause(&mut self, is_paused: bool) {
         self.is_paused = is_paused;
-        self.is_paused_by_keys &= is_paused;
         self.change = Some(if is_paused {
             RecorderChange::Pause
         } else {
@@ -118,17 +115,11 @@ impl State {
 }
 
 impl Participant {
-    pub(crate) fn new(
-        layout: Layout,
-        keys: PauseKeys,
-        start: Instant,
-        is_paused_by_keys: bool,
-    ) -> Self {
+    pub(crate) fn new(layout: Layout, keys: PauseKeys, start: Instant, is_paused: bool) -> Self {
         let state = State {
             timeline: Timeline::new(start),
-            is_paused: is_paused_by_keys,
-            is_paused_by_keys,
-            change: is_paused_by_keys.then_some(RecorderChange::Pause),
+            is_paused,
+            change: None,
             is_interrupted: false,
             ended_at: None,
             is_track_muted: None,
@@ -165,11 +156,6 @@ impl Participant {
         self.end();
     }
 
-    pub(crate) fn is_paused_by_keys(&self) -> bool {
-        let state = self.state();
-        state.is_paused_by_keys && state.ended_at.is_none()
-    }
-
     /// Adds 20 ms to these channels, unless the recording is paused or has ended.
     pub(crate) fn add(&self, channels: Channels, at: Instant, samples: &[i16]) {
         let mut state = self.state();
@@ -195,7 +181,6 @@ impl Participant {
             state.pressed.clear();
             let is_paused = !state.is_paused;
             state.request_pause(is_paused);
-            state.is_paused_by_keys = is_paused;
             self.changed.notify_one();
         }
     }
@@ -232,7 +217,6 @@ impl RecorderSink for Participant {
         // A change that has not been taken is newer than this decision.
         if state.change.is_none() && state.is_paused != is_paused {
             state.is_paused = is_paused;
-            state.is_paused_by_keys &= is_paused;
             self.changed.notify_one();
         }
     }

@@ -174,18 +174,13 @@ impl Recorder {
             tracing::debug!(recording = %id, "a recording was refused: the node is busy");
             return Err(RecordingError::Busy);
         };
-        // A recording that begins during a pause must not catch the card number that the pause is for.
-        let is_paused = live
-            .values()
-            .any(|other| other.room == request.room && other.participant.is_paused_by_keys());
         let participant = Arc::new(Participant::new(
             request.layout.clone(),
             archive.config.pause_keys.clone(),
             started_at,
-            is_paused,
+            leg.is_some_and(|leg| leg.is_paused),
         ));
         participant.state().residency = leg.map(|leg| leg.residency.clone());
-        participant.state().is_paused |= leg.is_some_and(|leg| leg.is_paused);
         let handle = match leg {
             Some(_) => None,
             None => Some(self.join(id, &request, origin, &participant, unix_nanos)?),

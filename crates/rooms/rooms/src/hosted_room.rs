@@ -498,8 +498,6 @@ impl HostedRoom {
             .add(&self.state, sid.clone(), subject, sink);
         self.update(|room| room.join(profile, Vec::new()))
             .expect("recorders do not count towards the maximum");
-        // It may have begun during a pause by keys.
-        self.follow_pauses();
         sid
     }
 

@@ -7,6 +7,7 @@
 use tandem_model::{ConferenceEventKind, ConferenceRole, ConferenceState, ConferenceStatus};
 
 use super::Room;
+use crate::Halt;
 use crate::participant::Participant;
 
 /// A call in a conference that has not ended.
@@ -68,6 +69,7 @@ impl Room {
         };
         let members = self.conference_members();
         let mut status = leaver.status;
+        let is_paused = status.is_recorder && participant.has_halt(Halt::Paused);
         let mut events = vec![(ConferenceEventKind::Leave, &leaver.call)];
         if leaver.role.ends {
             status.state = ConferenceState::Ended;
@@ -87,6 +89,10 @@ impl Room {
         }
         for (kind, call) in events {
             status.push(kind, call);
+        }
+        // The call that records the conference from now on must begin paused too.
+        if is_paused && let Some(successor) = members.iter().find(|one| one.role.can_record) {
+            self.set_halt_of_call(successor.index, Halt::Paused, true);
         }
         self.update_conference(&members, status);
     }

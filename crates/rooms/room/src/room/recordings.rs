@@ -19,6 +19,9 @@ use super::subject::{CALL, PARTICIPANT, SPEAKER, Subject, TRACKS};
 use crate::participant::Participant;
 use crate::{ARRIVAL_TIMEOUT, Halt, HaltedRecordings, RecordingRequest, SavedRoom};
 
+/// The name of the pause by DTMF keys, which is one for all recordings of the room. It ends with the last of them.
+const KEYS: &str = "keys";
+
 /// The part of a room's audio that a recorder may take now.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RecorderState {
@@ -64,6 +67,16 @@ impl Recordings {
         self.running
             .iter()
             .position(|one| one.recorder == *recorder)
+    }
+
+    fn is_paused_by_keys(&self) -> bool {
+        self.halts.get(KEYS).is_some()
+    }
+
+    fn forget_keys_if_idle(&mut self) {
+        if self.running.is_empty() {
+            self.halts.remove(KEYS);
+        }
     }
 
     fn waiting(&self) -> impl Iterator<Item = &KeptRequest> {
@@ -112,6 +125,9 @@ impl Room {
         } else {
             self.lasting_name(&subject).unwrap_or_default()
         };
+        if self.recordings.is_paused_by_keys() {
+            self.add_halt(&name, Halt::Paused);
+        }
         self.recordings.running.push(Recording {
             recorder,
             subject,
@@ -156,20 +172,38 @@ impl Room {
         self.note_recordings_changed();
     }
 
-    /// Resumes a recording and its calls. A call stays paused while another of its recordings has a pause of its own.
+    /// Pauses all recordings and calls, also those that come later: they must not catch the card number that the pause is for.
+    pub fn pause_by_keys(&mut self) {
+        self.add_halt(KEYS, Halt::Paused);
+        let Recordings { running, halts, .. } = &mut self.recordings;
+        for recording in running {
+            halts.add(&recording.name, Halt::Paused);
+        }
+        for index in self.calls_where(|_| true) {
+            self.set_halt_of_call(index, Halt::Paused, true);
+        }
+        self.note_recordings_changed();
+    }
+
+    /// Resumes a recording and its calls, or after [`Self::pause_by_keys`] all of them. A call stays paused while another of its
+    /// recordings has a pause of its own.
     pub fn resume_recording(&mut self, recorder: &ParticipantSid) {
         let Some(position) = self.recordings.position(recorder) else {
             return;
         };
         let Recordings { running, halts, .. } = &mut self.recordings;
         let had_own_pause = halts.resume(&running[position].name);
+        let was_paused_by_keys = halts.resume(KEYS);
+        for other in running.iter().filter(|_| was_paused_by_keys) {
+            halts.resume(&other.name);
+        }
         let recording = &self.recordings.running[position];
         let mut calls = self.calls_of(recording);
         // The file of an agent is paused for the sake of the room's calls.
-        if calls.is_empty()
+        let follows_calls = calls.is_empty()
             && !had_own_pause
-            && self.has_halted_calls(&recording.subject, Halt::Paused)
-        {
+            && self.has_halted_calls(&recording.subject, Halt::Paused);
+        if was_paused_by_keys || follows_calls {
             calls = self.calls_where(|_| true);
         }
         for index in calls {
@@ -185,6 +219,7 @@ impl Room {
         };
         let recording = self.recordings.running.remove(position);
         let had_own_pause = self.recordings.halts.resume(&recording.name);
+        self.recordings.forget_keys_if_idle();
         // The stop of such a recording is only kept by its call, which can lift it.
         let is_own = matches!(
             recording.subject,
@@ -224,13 +259,14 @@ impl Room {
         })
     }
 
-    /// Whether a running recording of this call has a pause of its own.
+    /// Whether keys have paused the room, or a running recording of this call has a pause of its own.
     pub(super) fn has_paused_recording(&self, index: usize) -> bool {
         let Recordings { running, halts, .. } = &self.recordings;
-        running.iter().any(|one| {
+        let is_paused = |one: &Recording| {
             one.is_about(self.participants[index].sid())
                 && halts.get(&one.name) == Some(Halt::Paused)
-        })
+        };
+        self.recordings.is_paused_by_keys() || running.iter().any(is_paused)
     }
 
     /// Follows the departure of a recorder, or of a participant that is recorded.
@@ -250,6 +286,9 @@ impl Room {
         let ends =
             |one: &mut Recording| one.recorder == *sid || one.subject.participant() == Some(sid);
         let ended: Vec<_> = running.extract_if(.., ends).collect();
+        if !ended.is_empty() {
+            self.recordings.forget_keys_if_idle();
+        }
         for recording in ended {
             if recording.is_requested && is_final {
                 self.end_recording(&recording.name);
@@ -279,6 +318,7 @@ impl Room {
                 .filter_map(|subject| self.lasting_name(subject))
                 .chain(requests.map(|kept| kept.name.to_string()))
                 .chain(self.lasting_name(&Subject::Room))
+                .chain([KEYS.to_owned()])
                 .collect();
             self.recordings.halts.retain(|name| present.contains(name));
         }
@@ -291,7 +331,7 @@ impl Room {
         }
     }
 
-    fn set_halt_of_call(&mut self, index: usize, halt: Halt, is_set: bool) {
+    pub(super) fn set_halt_of_call(&mut self, index: usize, halt: Halt, is_set: bool) {
         let call = &mut self.participants[index];
         if call.has_halt(halt) != is_set {
             call.set_halt(halt, is_set);
@@ -419,7 +459,7 @@ impl Room {
         }
     }
 
-    /// The inverse of [`Self::save_halts`], for one participant.
+    /// The inverse of [`Self::save_halts`], for one participant. A call also joins a pause by keys.
     pub(super) fn pass_halts_to_call(&mut self, index: usize) {
         let halts = &mut self.recordings.halts;
         let participant = &mut self.participants[index];
@@ -428,6 +468,9 @@ impl Room {
         else {
             return;
         };
+        if halts.get(KEYS).is_some() {
+            participant.set_halt(Halt::Paused, true);
+        }
         for name in names {
             if let Some(halt) = halts.get(&name) {
                 halts.remove(&name);

@@ -62,6 +62,21 @@ fn only_a_call_with_that_role_ends_the_conference() {
 }
 
 #[test]
+fn pause_passes_to_the_next_call_that_records() {
+    let mut room = conference(&["9 starts can-record", "9", "9 can-record"]);
+    let paused = [(attribute::RECORDING_PAUSED, "true")];
+    let changed = room.change(|room| room.set_attributes(&sid(1), &paused));
+    changed.expect("a participant");
+
+    room.leave(&sid(1));
+    let is_paused = |id| {
+        let attributes = room.room.attributes(&sid(id)).expect("a participant");
+        attributes.contains_key(attribute::RECORDING_PAUSED)
+    };
+    assert_eq!([2, 3].map(is_paused), [false, true]);
+}
+
+#[test]
 fn duties_pass_to_one_remaining_call() {
     let duties = |room: &Observed| {
         let statuses = statuses(room).into_iter();

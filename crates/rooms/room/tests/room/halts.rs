@@ -117,6 +117,24 @@ fn call_is_paused_until_each_pause_has_ended() {
 }
 
 #[test]
+fn pause_by_keys_takes_in_newcomers_and_ends_for_all() {
+    let mut first = room_with(1, recorded("a"));
+    record(&mut first, RECORDER, Subject::Call(sid(1)), None);
+    first.pause_by_keys();
+
+    let mut room = empty_room();
+    room.inherit_recordings(&lost(&first));
+    enter(&mut room, 2, attributes(&first, 1));
+    enter(&mut room, 3, recorded("b"));
+    record(&mut room, RECORDER, Subject::Call(sid(2)), None);
+    record(&mut room, OTHER_RECORDER, Subject::Call(sid(3)), None);
+    assert!(state(&room, OTHER_RECORDER).is_paused);
+    room.resume_recording(&sid(RECORDER));
+    let other = state(&room, OTHER_RECORDER);
+    assert_eq!((other.is_paused, other.left_out), (false, Vec::new()));
+}
+
+#[test]
 fn stop_holds_in_a_room_that_records_itself() {
     let mut first = room_with(1, recorded("a"));
     record(&mut first, RECORDER, Subject::Call(sid(1)), None);

@@ -4,6 +4,7 @@
 use std::time::Instant;
 
 use tandem_model::ReasonCode;
+use tandem_room::Room;
 
 use super::HostedRoom;
 use crate::recorders::Recorders;
@@ -37,11 +38,15 @@ impl HostedRoom {
     /// Called after a DTMF key, which may have paused or resumed all recordings.
     pub(crate) fn follow_pauses(&mut self) {
         let changes = self.recorders.as_ref().map(Recorders::take_changes);
-        if let Some(changes) = changes.filter(|all| !all.is_empty()) {
-            // In one update, so that no recorder runs in between.
+        let changes = changes.unwrap_or_default();
+        // If the same keys pause and resume, recorders in different states disagree.
+        if changes.iter().any(|(_, one)| *one == RecorderChange::Pause) {
+            self.update(Room::pause_by_keys);
+        } else if !changes.is_empty() {
+            // In one update, so that no recorder is paused again in between.
             self.update(|room| {
-                for (recorder, change) in changes {
-                    change.apply(&recorder, room);
+                for (recorder, _) in changes {
+                    room.resume_recording(&recorder);
                 }
             });
         }

@@ -114,7 +114,13 @@ fn change_room(
             .attributes(handle)
             .ok_or(MoveError::CallGone)?,
         RoomParticipant::Remote(handle) => {
-            request.attributes.unwrap_or_else(|| handle.attributes())
+            let mut known = handle.attributes();
+            let mut attributes = request.attributes.unwrap_or_else(|| known.clone());
+            // These may have been acknowledged since the API has read the participant.
+            for name in [attribute::RECORDING_PAUSED, attribute::RECORDING_STOPPED] {
+                attributes.extend(known.remove_entry(name));
+            }
+            attributes
         }
         RoomParticipant::Removed(_) => return Err(MoveError::CallGone),
     };
