@@ -122,6 +122,11 @@ const GROUPS: &[Group] = &[
                 "tests/cluster/names",
                 "Nodes follow host names that come late, change or lead astray",
             ),
+            Task::script(
+                "test recordings",
+                "tests/recordings/run",
+                "Recordings and their pauses outlive restarts and moves, and a silent SIPREC recorder is noticed",
+            ),
         ],
     },
     Group {
@@ -206,6 +211,11 @@ const GROUPS: &[Group] = &[
                 "long records",
                 "tests/telemetry/records",
                 "100,000 calls on three nodes that restart, crash and are lost; `postgres` chooses that database",
+            ),
+            Task::script(
+                "long recordings",
+                "tests/recordings/run --long",
+                "Pauses, moves, crashes and erasures from a `SEED`, with and without a real S3 server, and then a lost disk",
             ),
             Task::script(
                 "long feed",
