@@ -306,8 +306,8 @@ impl AudioCheck {
 
     fn handle_silence(&mut self, may_offer: bool, now: Instant) -> Option<AudioStep> {
         let is_open = self.verdict == MovedAudio::Awaited && self.before != PeerAudio::Paused;
-        // A peer sends a few packets to the address in the SDP before it latches onto another one, which may also be the
-        // port that an offer has just left. So a burst only counts for a peer that may be silent by itself, and had one source.
+        // A peer sends a few packets to the address in the SDP before it latches onto another one. So a burst only
+        // counts for a peer that may be silent by itself, and that has had no second source.
         let may_have_latched = self.heard_after.is_none()
             || self.before == PeerAudio::Steady
             || self.partition == Partition::Healed;

@@ -3,7 +3,8 @@
 //! [`AudioCheck`] decides. This module sends its offers, each from a new port, and reports its verdict. Only then does a
 //! move count as a success or as a failure.
 
-use std::time::Instant;
+use std::net::SocketAddr;
+use std::time::{Duration, Instant};
 
 use tandem_call::Input;
 use tandem_failover_io::{
@@ -19,6 +20,10 @@ use crate::call::media::CallMedia;
 use crate::call::{CallContext, SipSession};
 use crate::saved_call::SavedParts;
 use crate::services::Services;
+
+/// How long the audio leaves from a new port before the offer names it. A peer that latches must get the last packet of the
+/// former port before the offer, or it sends to that port, which is about to close.
+const PORT_LEAD: Duration = Duration::from_millis(60);
 
 /// How a call has come to this process.
 #[derive(Clone, Copy)]
@@ -40,6 +45,8 @@ pub(super) struct PeerMedia {
 struct MoveCheck {
     audio: AudioCheck,
     kind: Move,
+    /// The time of an offer that waits for [`PORT_LEAD`], and the address that it names.
+    next_offer: Option<(Instant, SocketAddr)>,
     is_offering: bool,
     /// Whether the call has returned to its floating address, and has yet to offer that.
     must_offer: bool,
@@ -103,6 +110,7 @@ impl PeerMedia {
         self.check = Some(Box::new(MoveCheck {
             audio,
             kind,
+            next_offer: None,
             is_offering: false,
             must_offer: false,
         }));
@@ -160,7 +168,10 @@ impl PeerMedia {
 
     pub(super) fn poll_timeout(&self) -> Option<Instant> {
         let check = self.check.as_ref();
-        let of_check = check.and_then(|check| check.audio.poll_timeout());
+        let of_check = check.and_then(|check| match check.next_offer {
+            Some((at, _)) => Some(at),
+            None => check.audio.poll_timeout(),
+        });
         of_check
             .into_iter()
             .chain(self.history.poll_timeout())
@@ -246,9 +257,17 @@ impl MoveCheck {
 pub(super) fn advance(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Option<Input> {
     let PeerMedia { history, check, .. } = &mut call.failover.peer_media;
     let check = check.as_mut()?;
+    if let Some((at, address)) = check.next_offer {
+        if cx.now >= at {
+            check.next_offer = None;
+            check.is_offering = true;
+            send_offer(call, address, cx);
+        }
+        return None;
+    }
     if check.must_offer && !call.requests.is_inviting() {
         check.must_offer = false;
-        send_offer(call, cx);
+        prepare_offer(call, cx);
         return None;
     }
     let copies = cx.services.replication.copies();
@@ -260,7 +279,7 @@ pub(super) fn advance(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Op
     };
     match check.audio.poll_step(observe, cx.now)? {
         AudioStep::Offer => {
-            send_offer(call, cx);
+            prepare_offer(call, cx);
             None
         }
         AudioStep::Report => {
@@ -271,23 +290,35 @@ pub(super) fn advance(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Op
     }
 }
 
-fn send_offer(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) {
-    if let Some(check) = &mut call.failover.peer_media.check {
-        check.is_offering = true;
+/// Moves the audio to a new port, unless another offer is under way.
+fn prepare_offer(call: &mut SipSession<'_>, cx: &CallContext<'_>) {
+    let is_free = can_offer(call);
+    let Some(check) = &mut call.failover.peer_media.check else {
+        return;
+    };
+    if is_free {
+        let address = call.media.try_new_port(call.peer.flow(), cx.node());
+        check.next_offer = Some((cx.now + PORT_LEAD, address));
+    } else {
+        check.audio.handle_offer_outcome(cx.now);
     }
-    if !offer(call, cx) {
+}
+
+fn can_offer(call: &SipSession<'_>) -> bool {
+    !call.requests.is_inviting() && !call.media.session().is_offering()
+}
+
+fn send_offer(call: &mut SipSession<'_>, address: SocketAddr, cx: &mut CallContext<'_>) {
+    if !(can_offer(call) && offer(call, address, cx)) {
         let peer_media = &mut call.failover.peer_media;
         peer_media.handle_outcome(false, call.media, cx.services, cx.now);
     }
 }
 
-/// Sends a re-INVITE from a new port. Returns `false` if it cannot be sent now.
-fn offer(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> bool {
-    if call.requests.is_inviting() || call.media.session().is_offering() {
-        return false;
-    }
+/// Sends a re-INVITE that names a new port. Returns `false` if it cannot be sent.
+fn offer(call: &mut SipSession<'_>, address: SocketAddr, cx: &mut CallContext<'_>) -> bool {
     tracing::debug!(call = %call.id, "a call that has moved gets no audio, and is offered again");
-    call.media.try_new_port(call.peer.flow(), cx.node());
+    call.media.name_port(address);
     let Some(offer) = call.media.offer() else {
         return false;
     };

@@ -364,7 +364,7 @@ impl CallMedia {
     }
 
     /// Moves the leg to another port for the next offer, if one is free. [`Self::settle_port`] must follow.
-    pub(super) fn try_new_port(&mut self, flow: Flow, node: LocalNode<'_>) {
+    pub(super) fn try_new_port(&mut self, flow: Flow, node: LocalNode<'_>) -> SocketAddr {
         let (bind, advertised) = node.config.media_ips(flow);
         // A call keeps its address, which may have been chosen for a browser, unless it returns to a floating one.
         let is_floating = node.config.local_floating_ip(advertised).is_some();
@@ -378,9 +378,16 @@ impl CallMedia {
             && let Ok(reservation) = media.reserve(bind, advertised)
         {
             self.former_local = Some(self.local);
-            self.local = reservation.address();
+            let address = reservation.address();
             media.change_port(leg, PortChange::Try(reservation));
+            return address;
         }
+        self.local
+    }
+
+    /// Lets descriptions name the address that [`Self::try_new_port`] has returned.
+    pub(super) fn name_port(&mut self, address: SocketAddr) {
+        self.local = address;
     }
 
     /// Keeps the new port if the peer has accepted the offer, and otherwise returns to the former one.
