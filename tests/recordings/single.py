@@ -83,6 +83,21 @@ def pauses_hold_in_a_recorded_room():
         await_tones(node, [caller.secret for caller in callers])
 
 
+def recording_of_twiml_follows_the_call():
+    with node_with_callers(1) as (node, (caller,)):
+        record_room(node, live_call(node, caller))
+        (of_room,) = await_running(node, 1)
+        pause(node, of_room)
+        caller.tells_secret = True
+        record_by_twilio(node, live_call(node, caller))
+        assert all(one.get("paused") for one in await_running(node, 2))
+        caller.tells_secret = False
+        # The jitter buffer still has the other tone.
+        time.sleep(1.5)
+        pause(node, of_room, resume=True)
+        until("both files have the caller", lambda: list(tones_on_disk(node).values()) == [{caller.voice}] * 2)
+
+
 class SilentRecorder(Phone):
     """Takes sessions, and answers nothing else."""
 
@@ -103,4 +118,6 @@ def silent_recorder_gets_another_session():
             recorder.dialog_of(second).gets("BYE")
 
 
-TESTS = {test.__name__: test for test in (silent_recorder_gets_another_session, requests_outlive_restarts, pauses_hold_in_a_recorded_room)}
+TESTS = {test.__name__: test for test in (
+    silent_recorder_gets_another_session, requests_outlive_restarts, pauses_hold_in_a_recorded_room, recording_of_twiml_follows_the_call,
+)}

@@ -118,7 +118,7 @@ impl LiveCall {
                 let input = self.carry_out_action(action, cx);
                 self.handle_inputs(input, cx.now);
             } else {
-                self.script.share_pause(&mut self.participant, cx.services);
+                self.participant.share_pause(&mut self.script, cx.services);
                 return self.settle(cx);
             }
         }
@@ -145,6 +145,11 @@ impl LiveCall {
             Action::Attend(is_attended) => {
                 self.hold.set_attended(is_attended);
                 return Some(Input::SuspendWait(is_attended));
+            }
+            start @ Action::StartRecording(..) => {
+                let is_paused = self.participant.is_recording_paused(cx.services);
+                self.script.follow_pause(is_paused);
+                return self.script_runner(cx.node(), cx.now).carry_out(start);
             }
             own => return self.script_runner(cx.node(), cx.now).carry_out(own),
         }

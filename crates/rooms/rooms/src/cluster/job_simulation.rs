@@ -21,7 +21,6 @@ use tandem_wire::internal as wire;
 
 use super::{decode_room, encode_room, from_wire, to_wire};
 use crate::hosted_room::MovingRoom;
-use crate::recordings::SavedRecordings;
 
 const AT: Timestamp = Timestamp { unix_nanos: 0 };
 const TICK: Duration = Duration::from_millis(250);
@@ -239,7 +238,7 @@ impl World {
                 saved,
                 participants: self.room.followers(),
                 has_been_entered: true,
-                recordings: SavedRecordings::default(),
+                is_recorded: false,
             });
             let request = wire::AdoptRequest::decode(&*request.encode_to_vec()).expect("a request");
             let moving = from_wire::moving_room(request).expect("a valid room");

@@ -100,7 +100,7 @@ fn save_if_changed(call: &mut LiveCall, change: CallChange, cx: &CallContext<'_>
     if !call.is_answered() || (is_unconfirmed && !is_protected_before_ack(call)) {
         return SaveOutcome::Needless;
     }
-    call.script.share_pause(&mut call.participant, cx.services);
+    call.participant.share_pause(&mut call.script, cx.services);
     let has_change = match change {
         CallChange::End => is_unconfirmed && is_closing(call),
         CallChange::Facts => true,

@@ -122,7 +122,7 @@ pub(crate) fn handle_rpc(call: &mut LiveCall, request: &RpcRequest, cx: &mut Cal
 
 /// Follows a change by an API client, which may have put the call on hold, or a change of its conference.
 pub(crate) fn participant_updated(call: &mut LiveCall, cx: &mut CallContext<'_>) {
-    call.script.share_pause(&mut call.participant, cx.services);
+    call.participant.share_pause(&mut call.script, cx.services);
     let attributes = call.participant.attributes(cx.services);
     let former_hold = call.hold.reported();
     call.hold.take_request(&attributes);

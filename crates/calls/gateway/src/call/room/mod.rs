@@ -27,6 +27,7 @@ use super::Side;
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
+use super::script::CallScript;
 use crate::call_info::CallInfo;
 use crate::services::Services;
 
@@ -154,6 +155,21 @@ impl RoomParticipant {
         self.read_attributes(services, |all| {
             all.contains_key(attribute::RECORDING_PAUSED)
         })
+    }
+
+    /// Keeps the pause of the call in step with that of its script's recordings.
+    pub(super) fn share_pause(&mut self, script: &mut CallScript, services: &Services) {
+        if !script.shares_pause() || self.id().is_none() {
+            return;
+        }
+        if let Some(is_paused) = script.poll_pause()
+            && is_paused != self.is_recording_paused(services)
+        {
+            let value = if is_paused { "true" } else { "" };
+            self.set_attributes(&[(attribute::RECORDING_PAUSED, value)], services);
+        }
+        // The room may have kept the pause for a recording of its own.
+        script.follow_pause(self.is_recording_paused(services));
     }
 
     /// For a call that leaves for another room: notes in its record if an API client records it in this one.

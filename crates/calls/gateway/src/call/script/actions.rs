@@ -284,7 +284,7 @@ impl ScriptRunner<'_> {
         let leg = self.media.leg()?;
         let mut request =
             recordings::leg_request(&spec, leg, codec_rate, is_resumed, call, services)?;
-        request.is_paused |= self.participant.is_recording_paused(services);
+        request.is_paused |= self.script.running().recordings.is_call_paused();
         let application = self.script.application(call, services);
         let callback = spec.transcribe_callback.clone();
         let Running {

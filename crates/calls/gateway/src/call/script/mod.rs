@@ -50,7 +50,6 @@ use super::hold::CallHold;
 use super::media::CallMedia;
 use super::node::LocalNode;
 use super::options::CallProfile;
-use super::room::RoomParticipant;
 use super::{CallContext, LiveCall, Side};
 use crate::callbacks::Fields;
 use crate::command::ScriptEvent;
@@ -221,13 +220,22 @@ impl CallScript {
         }
     }
 
-    /// Keeps the pause of the script's recordings in step with that of the call in its room.
-    pub(super) fn share_pause(&mut self, participant: &mut RoomParticipant, services: &Services) {
-        if let Some(running) = &mut self.running
-            && !running.has_call_ended
-            && participant.id().is_some()
-        {
-            running.recordings.share_pause(participant, services);
+    /// Whether [`Self::poll_pause`] and [`Self::follow_pause`] have anything to do.
+    pub(super) fn shares_pause(&self) -> bool {
+        self.running
+            .as_ref()
+            .is_some_and(|running| !running.has_call_ended && running.recordings.shares_pause())
+    }
+
+    /// Whether the call must be paused for the script's recordings, or may be resumed. `None` if they just follow it.
+    pub(super) fn poll_pause(&mut self) -> Option<bool> {
+        self.running.as_mut()?.recordings.poll_pause()
+    }
+
+    /// Passes the pause of the call to the script's recordings, also to the next one.
+    pub(super) fn follow_pause(&mut self, is_paused: bool) {
+        if let Some(running) = &mut self.running {
+            running.recordings.follow_call(is_paused);
         }
     }
 
@@ -410,7 +418,6 @@ pub(super) struct ScriptRunner<'a> {
     script: &'a mut CallScript,
     call: CallProfile<'a>,
     media: &'a CallMedia,
-    participant: &'a RoomParticipant,
     hold: &'a CallHold,
     clock: AnchoredClock,
     /// The time of the call's end, by its clock.
@@ -441,7 +448,6 @@ impl LiveCall {
             },
             script: &mut self.script,
             media: &self.media,
-            participant: &self.participant,
             hold: &self.hold,
             clock: self.parts.details.clock(),
             ended: self.parts.details.ended(),

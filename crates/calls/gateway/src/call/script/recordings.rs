@@ -1,12 +1,12 @@
 //! The recordings that a script asks for, and their status callbacks.
 //!
 //! They take the audio from the call's leg, and so are not in its room. They share their pause with the recordings there
-//! through [`attribute::RECORDING_PAUSED`], by the same rule: the pause of one pauses the call, and so all others.
+//! through `sip.recordingPaused`, by the same rule: the pause of one pauses the call, and so all others.
 
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, Timestamp, attribute};
+use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, Timestamp};
 use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingError, RecordingId};
 use tandem_rooms::RecorderChange;
 use tandem_rtp_io::LegId;
@@ -18,7 +18,6 @@ use super::application::Application;
 use super::transcription::MessageTranscription;
 use crate::call::node::LocalNode;
 use crate::call::options::CallProfile;
-use crate::call::room::RoomParticipant;
 use crate::callbacks::{Fields, field};
 use crate::command::ScriptEvent;
 use crate::services::{Recordings, Services};
@@ -36,6 +35,8 @@ pub(super) struct CallRecordings {
     result_of_call: Fields,
     /// Whether the pause of a recording has ended, and the call's participant has yet to learn that.
     has_resumed: bool,
+    /// As the call has last told.
+    is_call_paused: bool,
 }
 
 struct RunningRecording {
@@ -205,21 +206,26 @@ impl CallRecordings {
         }
     }
 
-    /// Passes the pauses of these recordings to the call's participant, and its pause to them.
-    pub(super) fn share_pause(&mut self, participant: &mut RoomParticipant, services: &Services) {
-        if self.running.is_empty() && !self.has_resumed {
-            return;
-        }
+    /// Whether these recordings and the call have a pause to agree on.
+    pub(super) fn shares_pause(&self) -> bool {
+        !self.running.is_empty() || self.has_resumed
+    }
+
+    /// Whether the call must be paused for these recordings, or may be resumed. `None` if they just follow it.
+    pub(super) fn poll_pause(&mut self) -> Option<bool> {
         let has_pause = self.has_pause();
         let has_resumed = std::mem::take(&mut self.has_resumed);
-        if (has_pause || has_resumed) && has_pause != participant.is_recording_paused(services) {
-            let value = if has_pause { "true" } else { "" };
-            participant.set_attributes(&[(attribute::RECORDING_PAUSED, value)], services);
-        }
-        // The room may have kept the pause for a recording of its own.
-        let is_paused = has_pause || participant.is_recording_paused(services);
+        (has_pause || has_resumed).then_some(has_pause)
+    }
+
+    pub(super) fn is_call_paused(&self) -> bool {
+        self.is_call_paused
+    }
+
+    pub(super) fn follow_call(&mut self, is_paused: bool) {
+        self.is_call_paused = is_paused;
         for recording in &self.running {
-            recording.leg.set_paused(is_paused);
+            recording.leg.set_paused(is_paused || recording.is_paused);
         }
     }
 
