@@ -127,6 +127,9 @@ pub struct ListEgressRequest {
     pub active: bool,
     #[prost(message, optional, tag = "4")]
     pub page_token: ::core::option::Option<TokenPagination>,
+    /// Tandem's addition: only recordings with the voice of this whole number. Hidden numbers are not found.
+    #[prost(string, tag = "1000")]
+    pub phone_number: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListEgressResponse {

@@ -8371,6 +8371,9 @@ impl serde::Serialize for ListEgressRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("livekit.ListEgressRequest", len)?;
         if true {
             struct_ser.serialize_field("room_name", &self.room_name)?;
@@ -8382,6 +8385,9 @@ impl serde::Serialize for ListEgressRequest {
             struct_ser.serialize_field("active", &self.active)?;
         }
         struct_ser.serialize_field("page_token", &self.page_token)?;
+        if true {
+            struct_ser.serialize_field("phone_number", &self.phone_number)?;
+        }
         struct_ser.end()
     }
 }
@@ -8399,6 +8405,8 @@ impl<'de> serde::Deserialize<'de> for ListEgressRequest {
             "active",
             "page_token",
             "pageToken",
+            "phone_number",
+            "phoneNumber",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -8407,6 +8415,7 @@ impl<'de> serde::Deserialize<'de> for ListEgressRequest {
             EgressId,
             Active,
             PageToken,
+            PhoneNumber,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -8433,6 +8442,7 @@ impl<'de> serde::Deserialize<'de> for ListEgressRequest {
                             "egressId" | "egress_id" => Ok(GeneratedField::EgressId),
                             "active" => Ok(GeneratedField::Active),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "phoneNumber" | "phone_number" => Ok(GeneratedField::PhoneNumber),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -8456,6 +8466,7 @@ impl<'de> serde::Deserialize<'de> for ListEgressRequest {
                 let mut egress_id__ = None;
                 let mut active__ = None;
                 let mut page_token__ = None;
+                let mut phone_number__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::RoomName => {
@@ -8482,6 +8493,12 @@ impl<'de> serde::Deserialize<'de> for ListEgressRequest {
                             }
                             page_token__ = map_.next_value()?;
                         }
+                        GeneratedField::PhoneNumber => {
+                            if phone_number__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("phoneNumber"));
+                            }
+                            phone_number__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8492,6 +8509,7 @@ impl<'de> serde::Deserialize<'de> for ListEgressRequest {
                     egress_id: egress_id__.unwrap_or_default(),
                     active: active__.unwrap_or_default(),
                     page_token: page_token__,
+                    phone_number: phone_number__.unwrap_or_default(),
                 })
             }
         }
