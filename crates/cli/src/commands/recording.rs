@@ -43,6 +43,9 @@ pub enum RecordingCommand {
         /// Only recordings of this room
         #[arg(long)]
         room: Option<String>,
+        /// Only recordings with the voice of this whole phone number
+        #[arg(long)]
+        number: Option<String>,
         /// Only recordings that are in progress or wait for their upload
         #[arg(long)]
         active: bool,
@@ -105,6 +108,7 @@ impl RecordingCommand {
         match self {
             Self::List {
                 room,
+                number,
                 active,
                 before,
                 allow_incomplete,
@@ -112,6 +116,7 @@ impl RecordingCommand {
             } => {
                 let request = ListEgressRequest {
                     room_name: room.clone().unwrap_or_default(),
+                    phone_number: number.clone().unwrap_or_default(),
                     active: *active,
                     page_token: Some(TokenPagination {
                         token: before.clone().unwrap_or_default(),

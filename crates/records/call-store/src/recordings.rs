@@ -1,5 +1,5 @@
 //! The index of the recordings of all nodes, in the table `recordings`. An *entry* describes one recording, in JSON
-//! that only the crate `recorder` interprets.
+//! that the crate `recorder` interprets. Only its list `voices` is indexed here.
 
 use tandem_model::Residency;
 use tandem_wire::internal as wire;
@@ -49,7 +49,7 @@ pub enum RecordingSearch {
         /// The names.
         rooms: Vec<String>,
     },
-    /// The recordings of calls with one of these parties, as in [`wire::StoredRecording::party`].
+    /// The recordings of calls with one of these parties, as in [`wire::StoredRecording::party`], and those with one of them among their voices.
     Parties(Vec<String>),
 }
 
@@ -128,7 +128,12 @@ impl RecordingSearch {
                 rows.extend(select_each(sql, of_room, rooms)?);
                 rows
             }
-            Self::Parties(parties) => select_each(sql, "party = $1", parties)?,
+            Self::Parties(parties) => {
+                let mut rows = select_each(sql, "party = $1", parties)?;
+                let has_voice = "id IN (SELECT id FROM recording_voices WHERE voice = $1)";
+                rows.extend(select_each(sql, has_voice, parties)?);
+                rows
+            }
         };
         let read = |row: &Row| IndexedRecording {
             node_id: row.number("node_id"),

@@ -11,24 +11,20 @@ use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard};
-use std::time::Instant;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
-use object_store::path::Path as Key;
-use tandem_http_client::{ChosenBy, HttpClient};
 use tandem_model::ProjectId;
 use tandem_tasks::lock;
-use tokio::sync::OnceCell;
 
 use crate::batcher::Batcher;
-use crate::bucket::OpenBucket;
 use crate::budget::{LimitsOf, RecordingBudget};
-use crate::cipher::{Cipher, PREAMBLE, RecordingKeys, decrypt, encrypt};
+use crate::cipher::{Cipher, PREAMBLE, RecordingKeys, encrypt};
+use crate::connections::Connections;
 use crate::copy_queue::CopyQueue;
 use crate::error::blocking;
 use crate::folders::Folders;
-use crate::http_client::{Transport, new_client};
 use crate::index::{Index, remove_file};
+use crate::objects::Objects;
 use crate::publisher::{Publisher, SharedIndex};
 use crate::recording::{Store, unix_nanos};
 use crate::upload_queue::{Endpoint, Upload};
@@ -59,11 +55,10 @@ pub(crate) struct Archive {
     pub(crate) writes: Batcher,
     /// Apart from `writes`, so that a slow sync keeps no audio in this process.
     pub(crate) syncs: Batcher,
+    pub(crate) connections: Connections,
     folders: Arc<Folders>,
     index: Arc<Index>,
     events: Arc<dyn RecordingEvents>,
-    /// Created on first use, because most nodes have no bucket.
-    http: OnceCell<Arc<HttpClient>>,
     claimed: Mutex<BTreeSet<RecordingId>>,
 }
 
@@ -92,6 +87,7 @@ impl Archive {
             publisher: Publisher::new(Arc::clone(&index), shared),
             budget: Arc::new(RecordingBudget::new(config.dir.clone(), limits_of)),
             copies: CopyQueue::new(&config.index_dir),
+            connections: Connections::new(config.networks.clone(), config.aws.clone()),
             writes: Batcher::default(),
             syncs: Batcher::default(),
             folders: Arc::new(Folders::new(config.dir.clone())),
@@ -99,7 +95,6 @@ impl Archive {
             config,
             keys,
             events,
-            http: OnceCell::new(),
             claimed: Mutex::default(),
         }
     }
@@ -129,7 +124,24 @@ impl Archive {
 
     /// Saves a change in the node's index, queues it for the index of all nodes, and reports the event.
     pub(crate) async fn publish(&self, event: RecordingEvent, recording: &Recording) {
+        self.report(event, recording).await;
+        // The entry is closed only after the report. If the node stops in between, the next start reports the end
+        // again.
+        if recording.status.is_final() {
+            let id = recording.id;
+            self.with_index(move |index| index.close(id)).await;
+        }
+    }
+
+    async fn report(&self, event: RecordingEvent, recording: &Recording) {
         tracing::debug!(recording = %recording.id, status = ?recording.status, "the state of a recording has changed");
+        self.save(recording).await;
+        self.copies.add_if_finished(recording).await;
+        self.events.recording_event(event, recording).await;
+    }
+
+    /// Like [`Self::publish`], for a change that is no event.
+    pub(crate) async fn save(&self, recording: &Recording) {
         let saved = recording.clone();
         let budget = Arc::clone(&self.budget);
         self.with_index(move |index| {
@@ -138,14 +150,6 @@ impl Archive {
         })
         .await;
         self.publisher.note_change(recording.id);
-        self.copies.add_if_finished(recording).await;
-        self.events.recording_event(event, recording).await;
-        // The entry is closed only after the report. If the node stops in between, the next start reports the end
-        // again.
-        if recording.status.is_final() {
-            let id = recording.id;
-            self.with_index(move |index| index.close(id)).await;
-        }
     }
 
     /// The store for a new recording. A requested bucket is kept encrypted, because it has credentials.
@@ -257,6 +261,7 @@ impl Archive {
             .with_index(move |index| index.may_be_unreported(id))
             .await
         {
+            self.remove_uploaded_file(recording).await;
             return self.publish(RecordingEvent::Ended, recording).await;
         }
         let recording = recording.clone();
@@ -265,6 +270,18 @@ impl Archive {
             index.close(id);
         })
         .await;
+    }
+
+    /// Removes the local file that the node has left if it stopped right after an upload. Only the open entry names it.
+    async fn remove_uploaded_file(&self, recording: &Recording) {
+        if !recording.is_in_bucket() {
+            return;
+        }
+        let id = recording.id;
+        let remove = move |index: &Index| index.get_open(id).as_ref().map_or(Ok(()), delete_local);
+        if let Err(error) = self.with_index(remove).await {
+            recording.report_fault("delete", &error);
+        }
     }
 
     /// `None` unless the file waits for its bucket.
@@ -283,6 +300,7 @@ impl Archive {
             // The upload reports a bucket that cannot be decrypted.
             Store::RequestedBucket(_) => {
                 let origin = self
+                    .objects()
                     .bucket(recording)
                     .map(|bucket| bucket.origin())
                     .unwrap_or_default();
@@ -304,17 +322,19 @@ impl Archive {
             return;
         };
         tracing::debug!(recording = %id, octets = recording.size, "a recording is being uploaded");
-        match self.upload(&mut recording).await {
+        let save = |changed: Recording| async move { self.save(&changed).await };
+        match self.objects().upload(&mut recording, save).await {
             Ok(url) => {
                 recording.incident("upload").resolve();
                 let local = std::mem::replace(&mut recording.location, url);
                 recording.status = Status::Complete;
                 recording.error = None;
-                self.publish(RecordingEvent::Ended, &recording).await;
+                self.report(RecordingEvent::Ended, &recording).await;
                 // Only after the new location is saved, so that the index never names a file that is gone.
                 if let Err(error) = tokio::fs::remove_file(&local).await {
                     recording.report_fault("delete", &error);
                 }
+                self.with_index(move |index| index.close(id)).await;
                 self.clean_up(recording.project(), local).await;
             }
             Err(error) => {
@@ -327,28 +347,6 @@ impl Archive {
                 }
             }
         }
-    }
-
-    /// Returns the URL of the object.
-    async fn upload(&self, recording: &mut Recording) -> io::Result<String> {
-        let store = self.connect(recording).await?;
-        if store.may_contain(&object_key(recording)?).await? {
-            recording.make_name_unique();
-        }
-        let content_type = if recording.is_encrypted {
-            "application/octet-stream".to_owned()
-        } else {
-            format!("audio/{}", recording.format.extension())
-        };
-        let file = tokio::fs::File::open(&recording.location).await?;
-        store
-            .upload(&object_key(recording)?, file, content_type)
-            .await?;
-        Ok(format!(
-            "{}/{}",
-            self.bucket(recording)?.url(),
-            recording.file_name()
-        ))
     }
 
     /// Deletes the file, then the entry, so that no file is forgotten.
@@ -372,6 +370,25 @@ impl Archive {
         }
         tracing::debug!(recording = %id, "a recording was deleted");
         Ok(recording)
+    }
+
+    /// Notes a deletion that has failed, so that it is repeated also after a restart.
+    pub(crate) async fn delete_later(
+        self: &Arc<Self>,
+        id: RecordingId,
+        cause: &io::Error,
+    ) -> io::Result<()> {
+        self.with_index(move |index| index.note_deleting(id))
+            .await?;
+        let _lock = self.copies.lock(id).await;
+        let error = Some(format!("the deletion failed and will be repeated: {cause}"));
+        if let Some(_claim) = self.claim(id)
+            && let Ok(recording) = self.get(id).await
+            && recording.error != error
+        {
+            self.save(&Recording { error, ..recording }).await;
+        }
+        Ok(())
     }
 
     /// Queues the deletion of a recording for the index of all nodes, and for its other copy.
@@ -416,13 +433,12 @@ impl Archive {
         }
     }
 
-    pub(crate) async fn delete_file(&self, recording: &Recording) -> io::Result<()> {
+    async fn delete_file(&self, recording: &Recording) -> io::Result<()> {
         if !recording.is_in_bucket() {
             let recording = recording.clone();
-            return blocking(move || delete_local(&recording)).await;
+            blocking(move || delete_local(&recording)).await?;
         }
-        let store = self.connect(recording).await?;
-        store.delete(&object_key(recording)?).await
+        self.objects().delete(recording).await
     }
 
     pub(crate) async fn read(&self, recording: &Recording, position: u64) -> io::Result<FilePart> {
@@ -449,8 +465,7 @@ impl Archive {
             return Ok(Vec::new());
         }
         if recording.is_in_bucket() {
-            let store = self.connect(recording).await?;
-            return store.read(&object_key(recording)?, range).await;
+            return self.objects().read(recording, range).await;
         }
         let path = recording.location.clone();
         blocking(move || {
@@ -461,63 +476,17 @@ impl Archive {
         .await
     }
 
-    fn node_bucket(&self, recording: &Recording) -> io::Result<Bucket> {
-        let bucket = self.config.bucket.clone();
-        let has_file = |bucket: &Bucket| {
-            recording.location == format!("{}/{}", bucket.url(), recording.file_name())
-        };
-        // In another bucket, a deletion would succeed and leave the file.
-        if recording.is_foreign && !bucket.as_ref().is_some_and(has_file) {
-            return Err(io::Error::other(
-                "the file is not in this node's bucket: ask a node whose `[recordings.s3]` names the bucket in the recording's location",
-            ));
-        }
-        bucket.ok_or_else(|| {
-            io::Error::other("the node no longer has a bucket: set `[recordings.s3]` again")
-        })
-    }
-
-    pub(crate) fn bucket(&self, recording: &Recording) -> io::Result<Bucket> {
-        let Store::RequestedBucket(sealed) = &recording.store else {
-            return self.node_bucket(recording);
-        };
-        let sealed = BASE64_STANDARD.decode(sealed).map_err(io::Error::other)?;
-        let mut json = Vec::new();
-        decrypt(&self.keys, &mut sealed.as_slice(), &mut json)?;
-        Ok(serde_json::from_slice(&json)?)
-    }
-
-    async fn connect(&self, recording: &Recording) -> io::Result<OpenBucket> {
-        let client = Arc::clone(self.http_client().await?);
-        let chosen_by = match recording.store {
-            Store::RequestedBucket(_) => ChosenBy::ApiClient,
-            Store::NodeBucket | Store::Directory => ChosenBy::Operator,
-        };
-        self.bucket(recording)?
-            .connect(Transport::new(client, chosen_by))
-    }
-
-    pub(crate) async fn http_client(&self) -> io::Result<&Arc<HttpClient>> {
-        let create = || {
-            let networks = self.config.networks.clone();
-            blocking(move || new_client(networks))
-        };
-        self.http.get_or_try_init(create).await
-    }
-
-    pub(crate) fn close_idle_connections(&self) {
-        if let Some(client) = self.http.get() {
-            client.close_idle(Instant::now());
+    pub(crate) fn objects(&self) -> Objects<'_> {
+        Objects {
+            config: &self.config,
+            keys: &self.keys,
+            connections: &self.connections,
         }
     }
 
     fn claimed(&self) -> MutexGuard<'_, BTreeSet<RecordingId>> {
         lock(&self.claimed)
     }
-}
-
-fn object_key(recording: &Recording) -> io::Result<Key> {
-    Key::parse(recording.file_name()).map_err(io::Error::other)
 }
 
 /// If the operator has moved the file away, a later recording may have taken its name. That one stays.

@@ -4,7 +4,7 @@ use std::time::Duration;
 use tandem_http_client::Networks;
 use tandem_model::Region;
 
-use crate::{Bucket, SampleRate};
+use crate::{AwsEnvironment, Bucket, SampleRate};
 
 /// The most recordings in progress on a node.
 pub(crate) const MAX_RECORDINGS: usize = 4_096;
@@ -18,6 +18,8 @@ pub struct RecorderConfig {
     pub index_dir: PathBuf,
     /// The store for recordings that name none; `None` keeps them in `dir`.
     pub bucket: Option<Bucket>,
+    /// Leads to the credentials for `bucket`, unless that has a key.
+    pub aws: AwsEnvironment,
     /// The region that `bucket` is in; `None` if it is unknown.
     pub bucket_location: Option<Region>,
     /// The networks that the buckets of requests may be in. `bucket` may be in any.
@@ -85,6 +87,7 @@ mod tests {
             dir: PathBuf::new(),
             index_dir: PathBuf::new(),
             bucket: Some(bucket("calls", "eu-central-1")),
+            aws: AwsEnvironment::default(),
             bucket_location: eu.clone(),
             networks: Networks::public_and(Vec::new()),
             sample_rate: None,

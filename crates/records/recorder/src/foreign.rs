@@ -14,7 +14,7 @@ impl ForeignFiles {
     /// Whether the file is in a bucket whose credentials this node has.
     #[must_use]
     pub fn has_access(&self, recording: &Recording) -> bool {
-        uploaded(recording).is_ok_and(|recording| self.0.bucket(&recording).is_ok())
+        uploaded(recording).is_ok_and(|recording| self.0.objects().bucket(&recording).is_ok())
     }
 
     /// As [`Recorder::read`](crate::Recorder::read).
@@ -29,12 +29,12 @@ impl ForeignFiles {
         Ok(self.0.read(&uploaded(recording)?, position).await?)
     }
 
-    /// Deleting a missing file succeeds.
+    /// Deletes all that buckets have of a recording, also after an upload that has not ended. Deleting a missing file succeeds.
     ///
     /// # Errors
     /// As [`Self::read`].
     pub async fn delete(&self, recording: &Recording) -> Result<(), RecordingError> {
-        let deleted = self.0.delete_file(&uploaded(recording)?).await;
+        let deleted = self.0.objects().delete(&recording.to_foreign()).await;
         Ok(deleted.inspect_err(|error| recording.report_fault("delete", error))?)
     }
 }

@@ -4,13 +4,14 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 use std::{fmt, io};
 
-use http::StatusCode;
 use http::header::CONTENT_RANGE;
+use http::{Method, StatusCode};
 use http_body_util::BodyExt as _;
 use hyper_rustls::ConfigBuilderExt as _;
 use object_store::ClientOptions;
 use object_store::client::{
-    self, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService,
+    self, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpRequestBody, HttpResponse,
+    HttpService,
 };
 use rustls::ClientConfig;
 use tandem_http_client::{ChosenBy, HttpClient, Networks, RequestError};
@@ -33,12 +34,23 @@ pub(crate) fn new_client(networks: Networks) -> io::Result<Arc<HttpClient>> {
     Ok(Arc::new(HttpClient::new(networks, Arc::new(tls))))
 }
 
-/// Sends the requests of one operation on a bucket, and remembers why the last one failed. Clones share that.
+/// Sends the requests of one operation on a bucket, and remembers what the library does not pass on. Clones share that.
 #[derive(Clone)]
 pub(crate) struct Transport {
     client: Arc<HttpClient>,
     chosen_by: ChosenBy,
-    last_fault: Arc<Mutex<Option<io::Error>>>,
+    outcome: Arc<Mutex<Outcome>>,
+}
+
+/// All fields but `has_failed` describe the last request.
+#[derive(Default)]
+struct Outcome {
+    fault: Option<io::Error>,
+    is_refused: bool,
+    /// The version of the delete marker that it has made or met.
+    delete_marker: Option<String>,
+    /// Whether any request has got no response, or a server's error.
+    has_failed: bool,
 }
 
 impl Transport {
@@ -46,16 +58,37 @@ impl Transport {
         Self {
             client,
             chosen_by,
-            last_fault: Arc::default(),
+            outcome: Arc::default(),
         }
     }
 
     /// The reason for a failed operation. Replaces the library's errors, which quote the bodies and header fields of
     /// responses.
     pub(crate) fn fault(&self) -> io::Error {
-        self.last_fault().take().unwrap_or_else(|| {
+        self.outcome().fault.take().unwrap_or_else(|| {
             io::Error::other("the store does not answer like S3: check the endpoint")
         })
+    }
+
+    pub(crate) fn delete_marker(&self) -> Option<String> {
+        self.outcome().delete_marker.take()
+    }
+
+    pub(crate) fn is_refused(&self) -> bool {
+        self.outcome().is_refused
+    }
+
+    pub(crate) fn has_failed(&self) -> bool {
+        self.outcome().has_failed
+    }
+
+    /// Sends a request without a body to a signed URL. `None` if no response has come.
+    pub(crate) async fn send(&self, method: Method, url: &str) -> Option<(StatusCode, String)> {
+        let request = http::Request::builder().method(method).uri(url);
+        let request = request.body(HttpRequestBody::empty()).ok()?;
+        let (head, body) = self.call(request).await.ok()?.into_parts();
+        let body = body.bytes().await.ok()?;
+        Some((head.status, String::from_utf8_lossy(&body).into_owned()))
     }
 
     async fn exchange(&self, request: HttpRequest) -> Result<HttpResponse, RequestError> {
@@ -73,8 +106,8 @@ impl Transport {
         Ok(response.map(Into::into))
     }
 
-    fn last_fault(&self) -> MutexGuard<'_, Option<io::Error>> {
-        lock(&self.last_fault)
+    fn outcome(&self) -> MutexGuard<'_, Outcome> {
+        lock(&self.outcome)
     }
 }
 
@@ -82,9 +115,16 @@ impl Transport {
 impl HttpService for Transport {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         let result = self.exchange(request).await;
-        *self.last_fault() = match &result {
-            Ok(response) => status_fault(response.status()),
-            Err(error) => Some(request_fault(error)),
+        let status = result.as_ref().ok().map(HttpResponse::status);
+        let mut outcome = self.outcome();
+        *outcome = Outcome {
+            fault: match &result {
+                Ok(response) => status_fault(response.status()),
+                Err(error) => Some(request_fault(error)),
+            },
+            is_refused: status.is_some_and(|one| one.is_redirection() || one.is_client_error()),
+            delete_marker: result.as_ref().ok().and_then(delete_marker),
+            has_failed: outcome.has_failed || status.is_none_or(|one| one.is_server_error()),
         };
         result.map_err(|error| HttpError::new(error_kind(&error), error))
     }
@@ -100,6 +140,13 @@ impl fmt::Debug for Transport {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str("Transport")
     }
+}
+
+fn delete_marker(response: &HttpResponse) -> Option<String> {
+    let field = |name| response.headers().get(name)?.to_str().ok();
+    // While versioning is suspended, a marker has this id.
+    let version = field("x-amz-version-id").unwrap_or("null");
+    (field("x-amz-delete-marker") == Some("true")).then(|| version.to_owned())
 }
 
 fn status_fault(status: StatusCode) -> Option<io::Error> {

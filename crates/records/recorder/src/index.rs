@@ -15,6 +15,8 @@ use crate::{Recording, RecordingId};
 
 /// The folder of recordings that are not final. Only this one is read when a node starts.
 const OPEN: &str = "open";
+/// The folder with an empty file for each recording whose deletion has failed.
+const DELETING: &str = "deleting";
 /// The file with the id of the shared index (that of all nodes, see `publisher.rs`) that has been sent all entries.
 const PUBLISHED: &str = "published";
 /// Stands for the data directory in a stored location, so that the directory can be moved or copied.
@@ -33,6 +35,20 @@ pub struct Filter {
     pub only_open: bool,
     /// Only recordings that started before this one.
     pub before: Option<RecordingId>,
+}
+
+impl Filter {
+    /// Whether a recording belongs into the list.
+    #[must_use]
+    pub fn matches(&self, recording: &Recording) -> bool {
+        recording.project() == self.project
+            && self
+                .room
+                .as_ref()
+                .is_none_or(|room| recording.room == *room)
+            && !(self.only_open && recording.status.is_final())
+            && self.before.is_none_or(|before| recording.id < before)
+    }
 }
 
 /// The recordings of this node: one JSON file for each, in one folder for each day. All methods block.
@@ -79,6 +95,23 @@ impl Index {
         !self.unsaved().contains_key(&id) && self.path(id, false).exists()
     }
 
+    /// The entry as it was before it became final, until it is closed.
+    pub(crate) fn get_open(&self, id: RecordingId) -> Option<Recording> {
+        self.decode(&fs::read(self.path(id, false)).ok()?)
+    }
+
+    /// Keeps an id among [`Self::deleting_ids`] until its entry is removed.
+    pub(crate) fn note_deleting(&self, id: RecordingId) -> io::Result<()> {
+        let folder = self.dir.join(DELETING);
+        fs::create_dir_all(&folder)?;
+        fs::File::create(folder.join(id.to_string()))?;
+        tandem_disk::sync_dir(&folder)
+    }
+
+    pub(crate) fn deleting_ids(&self) -> BTreeSet<RecordingId> {
+        names(&self.dir.join(DELETING), RecordingId::parse)
+    }
+
     pub(crate) fn get(&self, id: RecordingId) -> Option<Recording> {
         let read = |is_final| self.decode(&fs::read(self.path(id, is_final)).ok()?);
         let unsaved = self.unsaved().get(&id).cloned();
@@ -90,7 +123,8 @@ impl Index {
     pub(crate) fn remove(&self, id: RecordingId) -> io::Result<()> {
         self.unsaved().remove(&id);
         remove_file(&self.path(id, false))?;
-        remove_file(&self.path(id, true))
+        remove_file(&self.path(id, true))?;
+        remove_file(&self.dir.join(DELETING).join(id.to_string()))
     }
 
     /// The recordings that still need work: they are not final, or not saved.
@@ -112,11 +146,7 @@ impl Index {
                     && room.is_none_or(|room| id.may_be_of(room))
             })
             .filter_map(|id| self.get(id))
-            .filter(|found| {
-                found.project() == filter.project
-                    && room.is_none_or(|room| found.room == room)
-                    && !(filter.only_open && found.status.is_final())
-            })
+            .filter(|found| filter.matches(found))
             .take(limit)
             .collect()
     }
@@ -269,6 +299,9 @@ mod tests {
             regions: None,
             is_foreign: false,
             replication: crate::Replication::default(),
+            voices: BTreeSet::new(),
+            version: None,
+            attempts: Vec::new(),
         });
         id
     }

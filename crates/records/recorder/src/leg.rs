@@ -193,7 +193,7 @@ impl SampleSink for Tap {
             state.last_speech_at = Some(now);
         }
         if let Some(at) = state.place(level, now) {
-            self.participant.add(self.channels, at, samples);
+            self.participant.add(None, self.channels, at, samples);
         }
     }
 }
@@ -229,7 +229,7 @@ mod tests {
     fn hang_up_keeps_the_speech_of_a_burst() {
         let start = Instant::now();
         let participant = Participant::new(Layout::Mix, PauseKeys::default(), start, false);
-        participant.add(Channels::Left, start + MAX_LEAD, &[1; 160]);
+        participant.add(None, Channels::Left, start + MAX_LEAD, &[1; 160]);
         participant.end();
         assert!(participant.state().ended_at >= Some(start + MAX_LEAD + FRAME));
     }

@@ -1,13 +1,14 @@
 //! The hidden participant through which a recording hears its room. It puts each *voice*, the audio of one track, into
 //! the channels that the `Layout` chooses, and follows the DTMF digits that pause and resume the recording.
 
-use std::sync::{Mutex, MutexGuard, OnceLock};
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Instant;
 
 use tandem_model::{ParticipantSid, Residency, TrackId};
 use tandem_rooms::{
     ParticipantInfo, ParticipantKind, ParticipantSink, RecorderChange, RecorderSink, RoomEvent,
-    RoomUpdate, VoiceSource,
+    RoomUpdate, VoiceOwner, VoiceSource,
 };
 use tandem_tasks::lock;
 use tokio::sync::Notify;
@@ -99,6 +100,10 @@ pub(crate) struct State {
     pub(crate) is_track_muted: Option<bool>,
     /// The regions of the call, for the recording of a leg. Other recordings ask their room.
     pub(crate) residency: Option<Residency>,
+    /// The phones whose audio has been added since the session last took them.
+    pub(crate) new_owners: Vec<Arc<VoiceOwner>>,
+    /// The [`VoiceSource::number`] of each phone's track whose audio has been added.
+    heard: BTreeSet<usize>,
     /// The last keys, if they are the beginning of the sequence that pauses or resumes.
     pressed: String,
 }
@@ -124,6 +129,8 @@ impl Participant {
             ended_at: None,
             is_track_muted: None,
             residency: None,
+            new_owners: Vec::new(),
+            heard: BTreeSet::new(),
             pressed: String::new(),
         };
         Self {
@@ -156,13 +163,28 @@ impl Participant {
         self.end();
     }
 
-    /// Adds 20 ms to these channels, unless the recording is paused or has ended.
-    pub(crate) fn add(&self, channels: Channels, at: Instant, samples: &[i16]) {
+    /// Adds 20 ms to these channels, unless the recording is paused or has ended. The tap of a leg has no `source`.
+    pub(crate) fn add(
+        &self,
+        source: Option<&VoiceSource>,
+        channels: Channels,
+        at: Instant,
+        samples: &[i16],
+    ) {
         let mut state = self.state();
-        if !state.is_paused && state.ended_at.is_none() {
-            for channel in channels.indexes(self.layout.channels()) {
-                state.timeline.add(channel, at, samples);
-            }
+        if state.is_paused || state.ended_at.is_some() {
+            return;
+        }
+        for channel in channels.indexes(self.layout.channels()) {
+            state.timeline.add(channel, at, samples);
+        }
+        if let Some(source) = source
+            && let Some(owner) = &source.owner
+            && state.heard.insert(source.number)
+        {
+            state.new_owners.push(Arc::clone(owner));
+            // The index then has the owner before the file has this frame.
+            self.changed.notify_one();
         }
     }
 
@@ -208,7 +230,7 @@ impl RecorderSink for Participant {
     fn voice(&self, source: &VoiceSource, at: Instant, samples: &[i16]) {
         let channels = self.layout.channels_of(source);
         if channels != Channels::Neither {
-            self.add(channels, at, samples);
+            self.add(Some(source), channels, at, samples);
         }
     }
 
@@ -246,6 +268,7 @@ mod tests {
                 kind,
                 track: TrackId::from_random(rand::random()),
                 number: 0,
+                owner: None,
             })
         };
         assert_eq!(channels(ParticipantKind::Stream), Channels::Left);

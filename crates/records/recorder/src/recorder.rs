@@ -2,9 +2,9 @@
 //!
 //! `Recorder` is the handle for requests. `RecorderOwner` runs a *session*, the task that writes the audio, for each
 //! recording, and then its upload. It also runs the periodic *sweeps*, which finish interrupted recordings, repeat
-//! failed uploads and delete expired files.
+//! failed uploads and deletions, and delete expired files.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
@@ -46,6 +46,8 @@ const MAX_FOUND_UPLOADS: usize = 64;
 const MAX_DELETING_ENDPOINTS: usize = 64;
 /// The pause between two rounds of repeated uploads, and between two searches for expired recordings.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(30);
+/// The most sweeps between two attempts at a deletion, which makes an hour. Object Lock may keep a file for years.
+const MAX_DELETION_PAUSE: u32 = 120;
 /// The least pause between two recounts of the disk space of projects, which read the whole index.
 const RECOUNT_INTERVAL: Duration = Duration::from_secs(600);
 
@@ -213,6 +215,9 @@ impl Recorder {
             regions: None,
             is_foreign: false,
             replication: crate::Replication::default(),
+            voices: BTreeSet::new(),
+            version: None,
+            attempts: Vec::new(),
         });
         if request.is_continuation {
             saved.send_modify(Recording::make_name_unique);
@@ -382,12 +387,20 @@ impl Recorder {
         ))
     }
 
-    /// Deletes an ended recording with its file.
+    /// Deletes an ended recording with its file. If the disk or the bucket fails, the node keeps trying.
     ///
     /// # Errors
     /// [`RecordingError::Unknown`], [`RecordingError::InProgress`] and [`RecordingError::Storage`].
     pub async fn delete(&self, id: RecordingId) -> Result<Recording, RecordingError> {
-        let recording = self.archive.delete(id).await?;
+        let recording = match self.archive.delete(id).await {
+            Err(RecordingError::Storage(cause))
+                if self.archive.delete_later(id, &cause).await.is_ok() =>
+            {
+                let text = format!("{cause}. The node keeps trying");
+                return Err(io::Error::new(cause.kind(), text).into());
+            }
+            deleted => deleted?,
+        };
         if recording.is_copy() {
             self.archive.pass_deletion_on(&recording);
         }
@@ -487,6 +500,10 @@ impl RecorderOwner {
             "completion of recordings",
             complete_open(Arc::clone(&archive), found),
         );
+        sweeps.spawn(
+            "failed deletions of recordings",
+            repeat_deletions(self.recorder.clone()),
+        );
         sweeps.spawn("recount of recordings", keep_counting(Arc::clone(&archive)));
         let publishing = Arc::clone(&archive);
         sweeps.spawn("publisher of recordings", async move {
@@ -553,7 +570,29 @@ async fn complete_open(archive: Arc<Archive>, uploads: mpsc::Sender<Upload>) {
                 let _ = uploads.send(upload).await;
             }
         }
-        archive.close_idle_connections();
+        archive.connections.close_idle();
+        tokio::time::sleep(SWEEP_INTERVAL).await;
+    }
+}
+
+/// Repeats the deletions that have failed, at the start and after pauses that double.
+async fn repeat_deletions(recorder: Recorder) {
+    let mut sweeps_by_id = HashMap::<RecordingId, u32>::new();
+    loop {
+        let ids = recorder.archive.with_index(Index::deleting_ids).await;
+        sweeps_by_id.retain(|id, _| ids.contains(id));
+        for id in ids {
+            let sweeps = sweeps_by_id.entry(id).or_default();
+            *sweeps += 1;
+            let is_due = sweeps.is_power_of_two() || sweeps.is_multiple_of(MAX_DELETION_PAUSE);
+            // The archive reports faults. Only a crash leaves the note of an unknown recording.
+            if is_due && let Err(RecordingError::Unknown) = recorder.delete(id).await {
+                let _ = recorder
+                    .archive
+                    .with_index(move |index| index.remove(id))
+                    .await;
+            }
+        }
         tokio::time::sleep(SWEEP_INTERVAL).await;
     }
 }

@@ -1,14 +1,19 @@
+use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime};
 
 use futures::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 use tandem_health::{Check, Incident};
 use tandem_model::{ProjectId, Region, Residency, RoomName, SocketUrl};
-use tandem_rooms::Subject;
+use tandem_rooms::{Subject, VoiceOwner};
 use tandem_telemetry::instruments;
 
 use crate::replica::Replication;
 use crate::{Bucket, Format, Layout, RecordingId, SampleRate};
+
+/// The most entries of [`Recording::voices`], which are two for each call.
+const MAX_VOICES: usize = 20_000;
+const TOO_MANY_VOICES: &str = "it has too many callers to list: an erasure finds later ones only by the records of their calls";
 
 /// A request to start a recording.
 pub struct Request {
@@ -82,6 +87,25 @@ pub struct Recording {
     /// The copies of the file at other nodes.
     #[serde(default, skip_serializing_if = "Replication::is_empty")]
     pub replication: Replication,
+    /// The id and the [`VoiceOwner::party`] of each call in the file, except that of the labels. The store of call records indexes them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub voices: BTreeSet<String>,
+    /// The version of the object at `location`, if its bucket keeps versions and the file is certain to have no other.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) version: Option<String>,
+    /// The further places in buckets that may have the file.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) attempts: Vec<Attempt>,
+}
+
+/// An upload whose outcome is unknown. It is saved before its first request that stores audio.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Attempt {
+    /// The URL of the bucket.
+    pub(crate) bucket: String,
+    pub(crate) key: String,
+    /// The id of its multipart upload.
+    pub(crate) multipart: Option<String>,
 }
 
 /// The progress of a recording.
@@ -170,6 +194,24 @@ impl Recording {
     #[must_use]
     pub fn is_in_bucket(&self) -> bool {
         self.store != Store::Directory && self.status == Status::Complete
+    }
+
+    /// Whether a bucket may have the file, also from an upload that has not ended.
+    #[must_use]
+    pub fn may_be_in_bucket(&self) -> bool {
+        self.is_in_bucket() || !self.attempts.is_empty()
+    }
+
+    pub(crate) fn add_voice(&mut self, owner: &VoiceOwner) {
+        if self.is_streamed || owner.call == self.labels.call {
+            return;
+        }
+        if self.voices.len() < MAX_VOICES {
+            self.voices.insert(owner.call.clone());
+            self.voices.extend(owner.party.clone());
+        } else if !self.labels.notices.iter().any(|one| one == TOO_MANY_VOICES) {
+            self.labels.notices.push(TOO_MANY_VOICES.to_owned());
+        }
     }
 
     /// Whether the file is complete and stays on a node's disk, so that it needs a second copy in a cluster.

@@ -4,7 +4,7 @@ use tandem_model::ProjectId;
 use tandem_round_trip::{RoundTrips, samples};
 
 use crate::index::Index;
-use crate::recording::Store;
+use crate::recording::{Attempt, Store};
 use crate::replica::{Origin, Replica, Replication};
 use crate::{Bucket, Format, Labels, Recording, RecordingId, Status};
 
@@ -12,7 +12,9 @@ samples! { s,
     struct Recording {
         id, project: s.any::<ProjectId>().to_field(), room, labels, status, started_at, ended_at, format, stem,
         is_encrypted, store, is_streamed, location, size, error, regions, is_foreign, replication,
+        voices, version, attempts,
     }
+    struct Attempt { bucket, key, multipart }
     type RecordingId = Self::new(s.within(0..1 << 62), &s.any::<String>());
     struct Labels { room_sid, identity, track, call, number, notices }
     enum Status { Starting, Active, Paused, Uploading, Complete, Failed }

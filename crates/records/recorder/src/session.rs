@@ -7,8 +7,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
-use tandem_model::{ReasonCode, Region, Residency, RoomName, SocketUrl};
-use tandem_rooms::{Departure, ParticipantHandle, RecorderSink as _, Rooms};
+use tandem_model::{
+    CONFERENCE_ROOM_PREFIX, ReasonCode, Region, Residency, RoomName, SocketUrl, attribute,
+};
+use tandem_rooms::{Departure, ParticipantHandle, RecorderSink as _, Rooms, VoiceOwner};
 use tandem_tasks::coarse_deadline;
 use tokio::sync::watch;
 
@@ -69,6 +71,7 @@ impl Session {
     /// Returns the ended recording, which may still need its upload.
     pub(crate) async fn end(self, mut recording: Recording) -> Recording {
         self.participant.end();
+        self.note_voices(&mut recording);
         if let Some(handle) = &self.handle {
             // The server of a WebSocket belongs to the application, which gets the error.
             if recording.error.is_some() && self.socket.is_none() {
@@ -228,9 +231,41 @@ impl Session {
         } else {
             Status::Active
         };
-        if *self.saved.borrow() != *recording {
+        let has_changed = *self.saved.borrow() != *recording;
+        let has_new_voices = self.note_voices(recording);
+        if has_changed {
             self.archive.publish(event, recording).await;
-            self.saved.send_replace(recording.clone());
+        } else if has_new_voices {
+            self.archive.save(recording).await;
+        } else {
+            return;
         }
+        self.saved.send_replace(recording.clone());
+    }
+
+    /// Returns whether the recording has new voices.
+    fn note_voices(&self, recording: &mut Recording) -> bool {
+        let before = recording.voices.len();
+        let owners = std::mem::take(&mut self.participant.state().new_owners);
+        for owner in owners {
+            recording.add_voice(&owner);
+        }
+        if self.handle.is_none() && recording.status != Status::Paused {
+            for owner in self.partners(&recording.labels.call) {
+                recording.add_voice(&owner);
+            }
+        }
+        recording.voices.len() > before
+    }
+
+    /// The phones that the peer of a recorded leg hears. The leg's audio is mixed already, so only the room can name them.
+    fn partners(&self, call: &str) -> Vec<VoiceOwner> {
+        let is_conference = self.room.as_str().starts_with(CONFERENCE_ROOM_PREFIX);
+        let mut others = self.rooms.list_participants(&self.room);
+        others.retain(|other| {
+            let partner = other.attributes.get(attribute::BRIDGED_CALL_ID);
+            is_conference || partner.is_some_and(|partner| **partner == *call)
+        });
+        others.iter().filter_map(VoiceOwner::of).collect()
     }
 }

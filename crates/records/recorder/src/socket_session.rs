@@ -50,7 +50,7 @@ impl<'a> SocketSession<'a> {
     }
 
     async fn connect(&self, url: &SocketUrl) -> Result<Socket, SocketError> {
-        let http = self.session.archive.http_client().await;
+        let http = self.session.archive.connections.http_client().await;
         let http = http.map_err(|error| ConnectError::Connection(error.into()))?;
         let content_type = HeaderValue::from_static(CONTENT_TYPE);
         let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, content_type)]);

@@ -22,6 +22,7 @@ mod registry;
 mod router;
 mod rpc;
 mod sink;
+mod voice_owner;
 
 pub use changed_call::{ChangedCall, ChangedCalls};
 pub use changed_rooms::ChangedRooms;
@@ -57,6 +58,7 @@ pub use tandem_rtc_io::{
     start as start_rtc,
 };
 pub use tandem_rtp_io::{NoSession, Relay, RelayKeys, RelaySession};
+pub use voice_owner::VoiceOwner;
 
 /// The name of the built-in room that returns each participant's own media.
 pub const ECHO_ROOM: &str = tandem_room::Room::ECHO;

@@ -13,8 +13,8 @@ use tandem_model::{ParticipantSid, TrackId};
 use tandem_room::{ParticipantKind, Room, Subject};
 use tandem_rtp_io::{LegId, VoiceSink};
 
-use crate::ParticipantSink;
 use crate::router::MediaRouter;
+use crate::{ParticipantSink, VoiceOwner};
 
 /// A participant that receives the decoded audio of each track. None of its methods may block.
 pub trait RecorderSink: ParticipantSink {
@@ -57,6 +57,8 @@ pub struct VoiceSource {
     pub track: TrackId,
     /// Counts the tracks of the room from 0, in the order in which recorders first received them.
     pub number: usize,
+    /// `None` unless the publisher is a phone.
+    pub owner: Option<Arc<VoiceOwner>>,
 }
 
 /// The recorders of one room, and their connections to its legs.
@@ -168,9 +170,11 @@ impl Recorders {
         publisher: &ParticipantSid,
         track: &TrackId,
     ) -> Option<Arc<Connection>> {
+        let participant = room.participant_by_sid(publisher)?;
         let source = VoiceSource {
             publisher: publisher.clone(),
-            kind: room.participant_by_sid(publisher)?.kind,
+            kind: participant.kind,
+            owner: VoiceOwner::of(&participant).map(Arc::new),
             track: track.clone(),
             number: self.next_number,
         };

@@ -77,7 +77,7 @@ impl ErasureService {
         let records = count(found.len());
         let action = AuditedAction::CallsErased(records.into());
         self.audit.record(context.actor(), action).await?;
-        // Recordings come first, because only the records lead to those of whole rooms.
+        // Recordings come first, because only the records lead to the recordings of rooms that earlier releases have made.
         let recordings = self.recordings.erase(context, &number).await;
         answer
             .stores

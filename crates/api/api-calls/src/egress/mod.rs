@@ -37,7 +37,7 @@ use tandem_api_base::request::Request;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_call_store::CallStore;
 use tandem_catalog::AuditedAction;
-use tandem_model::{ProjectId, Timestamp};
+use tandem_model::{PhoneNumber, ProjectId, Timestamp};
 use tandem_recorder::{FilePart, Filter, Recorder, Recording, RecordingError, RecordingId, Status};
 use tandem_rooms::{ChangedCalls, Cluster};
 use tandem_tasks::Spawner;
@@ -370,22 +370,31 @@ impl EgressService {
         if !request.active {
             self.catch_up().await;
         }
+        if !request.egress_id.is_empty() && !request.phone_number.is_empty() {
+            let text = "phone_number cannot be combined with egress_id: leave one out";
+            return Err(ApiError::invalid(text).with("field", "phone_number"));
+        }
         if !request.egress_id.is_empty() {
             return self.list_one(context, &request).await;
         }
         let filter = filter(context.project(), &request)?;
-        let asked = Request::protobuf(context, &request);
-        let (own, replies, unlisted) = tokio::join!(
-            self.recorder.list(filter.clone(), PAGE_LENGTH),
-            self.forwarder
-                .ask_other_nodes((SERVICE, "ListEgress"), &asked),
-            self.orphans.list(context, filter)
+        let (mut items, unlisted) = if request.phone_number.is_empty() {
+            let (listed, orphans) = tokio::join!(
+                self.list_at_nodes(context, &request, filter.clone()),
+                self.orphans.list(context, filter)
+            );
+            (listed?, orphans)
+        } else {
+            let number = PhoneNumber::new(&request.phone_number);
+            let found = self.orphans.list_of_number(context, &number, &filter);
+            (Vec::new(), found.await)
+        };
+        items.extend(
+            unlisted
+                .recordings
+                .iter()
+                .map(|one| self.shown(context, one)),
         );
-        let mut items: Vec<_> = own.iter().map(|one| self.shown(context, one)).collect();
-        for reply in replies {
-            items.extend(reply.read::<wire::ListEgressResponse>()?.items);
-        }
-        items.extend(unlisted.orphans.iter().map(|one| self.shown(context, one)));
         let page = page(items);
         if !context.is_forwarded && !request.active {
             let last = page.items.get(PAGE_LENGTH - 1);
@@ -400,6 +409,25 @@ impl EgressService {
             }
         }
         Ok(page.into())
+    }
+
+    async fn list_at_nodes(
+        &self,
+        context: &Context,
+        request: &wire::ListEgressRequest,
+        filter: Filter,
+    ) -> Result<Vec<wire::EgressInfo>, ApiError> {
+        let asked = Request::protobuf(context, request);
+        let (own, replies) = tokio::join!(
+            self.recorder.list(filter, PAGE_LENGTH),
+            self.forwarder
+                .ask_other_nodes((SERVICE, "ListEgress"), &asked)
+        );
+        let mut items: Vec<_> = own.iter().map(|one| self.shown(context, one)).collect();
+        for reply in replies {
+            items.extend(reply.read::<wire::ListEgressResponse>()?.items);
+        }
+        Ok(items)
     }
 
     async fn list_one(

@@ -169,6 +169,7 @@ impl Servers {
                     dir: dir.path().join("recordings"),
                     index_dir: dir.path().join("recording-index"),
                     bucket: None,
+                    aws: tandem_recorder::AwsEnvironment::default(),
                     bucket_location: None,
                     networks,
                     sample_rate: None,

@@ -75,6 +75,7 @@ impl Recordings {
                 dir: dir.unwrap_or_else(|| storage.dir.join("recordings")),
                 index_dir: storage.recording_index(),
                 bucket: self.s3.as_ref().map(S3::to_bucket),
+                aws: tandem_recorder::AwsEnvironment::read(|name| std::env::var(name).ok()),
                 bucket_location: Some(location.expect("checked when it was read")),
                 networks,
                 sample_rate: self.sample_rate,
@@ -106,7 +107,7 @@ pub struct S3 {
     /// stay on the node.
     #[serde(deserialize_with = "region_name")]
     pub location: Option<String>,
-    /// Id of the access key; empty for the role of the EC2 instance.
+    /// Id of the access key; empty for the role of the pod, the task or the EC2 instance.
     pub access_key: String,
     /// The secret of `access_key`.
     // Unlike other secrets, this one may be empty.

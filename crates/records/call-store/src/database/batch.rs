@@ -18,6 +18,7 @@ const PUT_RECORDING: &str = "INSERT INTO recordings (id, room, call_id, started_
     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (id) DO UPDATE \
     SET node_id = excluded.node_id, origin = excluded.origin, entry = excluded.entry, party = excluded.party, \
     residency = excluded.residency";
+const PUT_VOICE: &str = "INSERT INTO recording_voices VALUES ($1, $2) ON CONFLICT DO NOTHING";
 const PUT_DELETED_ORPHAN: &str =
     "INSERT INTO deleted_orphans VALUES ($1, $2) ON CONFLICT DO NOTHING";
 
@@ -32,6 +33,8 @@ pub(super) struct Batch<'a> {
     shed: Vec<(&'a wire::RecordWriter, &'a wire::StoredPeak, u64)>,
     /// By id; `None` for a deleted one.
     recordings: BTreeMap<&'a str, Option<Vec<Value>>>,
+    /// The entry in JSON of each one in `recordings` that stays.
+    recording_entries: BTreeMap<&'a str, &'a str>,
     /// Recordings that were deleted while their own node was away.
     deleted_orphans: Vec<Vec<Value>>,
     /// Whole rows of statistics from another database.
@@ -50,6 +53,7 @@ impl<'a> Batch<'a> {
             stats: StatsChanges::default(),
             shed: Vec::new(),
             recordings: BTreeMap::new(),
+            recording_entries: BTreeMap::new(),
             deleted_orphans: Vec::new(),
             copied_stats: Vec::new(),
             tombstones: Vec::new(),
@@ -81,12 +85,15 @@ impl<'a> Batch<'a> {
             }
             Some(Change::Peak(peak)) => self.stats.add_peak(writer, peak, entry.unix_nanos),
             Some(Change::Recording(recording)) => {
+                self.recording_entries
+                    .insert(&recording.id, &recording.json);
                 self.recordings.insert(
                     &recording.id,
                     Some(recording_values(writer, recording, &entry.residency)),
                 );
             }
             Some(Change::DeletedRecording(id)) => {
+                self.recording_entries.remove(id.as_str());
                 self.recordings.insert(id, None);
             }
             Some(Change::DeletedOrphan(id)) => {
@@ -122,9 +129,24 @@ impl<'a> Batch<'a> {
         sql.execute_each("DELETE FROM recordings WHERE id = $1", &deleted)?;
         let kept: Vec<_> = self.recordings.into_values().flatten().collect();
         sql.execute_each(PUT_RECORDING, &kept)?;
+        let entries = self.recording_entries.into_iter();
+        let voices: Vec<_> = entries.flat_map(voice_values).collect();
+        sql.execute_each(PUT_VOICE, &voices)?;
         sql.execute_each(PUT_DELETED_ORPHAN, &self.deleted_orphans)?;
         Ok(())
     }
+}
+
+/// The voices are read from the entry itself, because a replica with release 0.4.0 passes that on unchanged.
+fn voice_values((id, json): (&str, &str)) -> Vec<Vec<Value>> {
+    #[derive(serde::Deserialize, Default)]
+    #[serde(default)]
+    struct Entry {
+        voices: Vec<String>,
+    }
+    let entry: Entry = serde_json::from_str(json).unwrap_or_default();
+    let values = |voice: &String| vec![id.into(), Value::key(voice)];
+    entry.voices.iter().map(values).collect()
 }
 
 fn recording_values(

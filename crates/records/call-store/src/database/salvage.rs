@@ -30,6 +30,7 @@ pub(crate) fn salvage(damaged: &mut dyn Sql, new: &mut dyn Sql) -> Result<(), St
         "erased_calls",
         "open_calls",
         "recordings",
+        "recording_voices",
         "traces",
     ] {
         copy_table(damaged, new, table)?;

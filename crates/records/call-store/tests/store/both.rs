@@ -732,6 +732,25 @@ async fn index_of_recordings(node: Node) {
         assert_eq!(ids, expected);
     }
 
+    let with_voices = StoredRecording {
+        json: r#"{"voices": ["4940", "three"]}"#.to_owned(),
+        ..entry("g", "hall", "")
+    };
+    let has_voice = async |changed: &[StoredRecording], deleted: &[String]| {
+        let changed = changed.iter().map(|one| (one.clone(), Residency::ANYWHERE));
+        index
+            .update(changed.collect(), deleted.into())
+            .await
+            .unwrap();
+        node.store().settle(Scope::All, TIMEOUT).await.unwrap();
+        let search = RecordingSearch::Parties(vec!["4940".into()]);
+        !index.search(search).await.0.is_empty()
+    };
+    assert!(has_voice(&[with_voices], &[]).await);
+    assert!(!has_voice(&[], &["g".into()]).await);
+    // The voices have gone with their entry.
+    assert!(!has_voice(&[entry("g", "hall", "")], &[]).await);
+
     index.note_deleted_orphan("f".into()).await.unwrap();
     node.store().settle(Scope::All, TIMEOUT).await.unwrap();
     assert!(index.deleted_orphans().await.contains(&"f".to_owned()));

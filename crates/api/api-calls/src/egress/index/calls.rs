@@ -17,6 +17,7 @@ use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 use tandem_wire::livekit::DeleteEgressRequest;
 
 use super::found::{Entry, Owner};
+use super::selection::has_voice;
 use super::{Found, SEARCH_TIMEOUT, recorded_call};
 use crate::call_view::CallView;
 use crate::egress::EgressService;
@@ -88,11 +89,13 @@ impl CallRecordings {
         found.available_ids()
     }
 
-    /// Deletes the files and entries of all recordings that have one of these calls, and of all ended recordings of calls
-    /// with this whole number, which has no leading `+`. The records of those may have expired.
+    /// Deletes the files and entries of all recordings that have one of these calls, and of all that have the voice
+    /// of this whole number, which has no leading `+`. The records of those may have expired.
     pub async fn erase(&self, calls: &[RecordedCall], number: &str) -> ErasedRecordings {
         let mut erased = ErasedRecordings::default();
         let mut requests: Vec<_> = calls.chunks(MAX_CALLS).map(request).collect();
+        // A record names only the last room of its call.
+        requests.extend(calls.chunks(MAX_CALLS).map(request_for_voices));
         requests.push(self.request_for_number(number));
         // The search by call and the search by number may both find a recording whose deletion fails. It is tried once.
         let mut tried = BTreeSet::new();
@@ -102,7 +105,12 @@ impl CallRecordings {
             erased.missing_nodes = erased.missing_nodes.max(found.missing_nodes);
             let mut deletions = Vec::new();
             for entry in &found.entries {
-                if tried.insert(entry.recording.id) {
+                let recording = &entry.recording;
+                // An erasure leaves live calls alone, and their own recordings.
+                let is_of_live_call = recording.ended_at.is_none()
+                    && !request.parties.is_empty()
+                    && !has_voice(recording, &request);
+                if !is_of_live_call && tried.insert(recording.id) {
                     deletions.push(async move { (entry.recording.id, self.delete(entry).await) });
                 }
             }
@@ -151,10 +159,14 @@ impl CallRecordings {
             Owner::Present | Owner::Deleted => self.delete_at_owner(entry).await?,
             // The entry stays, so that a repeat also removes it from the index of that node.
             Owner::Silent => return Err(unanswered(entry)),
-            Owner::Lost if entry.is_orphan() => {
+            Owner::Lost if entry.recording.may_be_in_bucket() => {
                 return self.egress.orphans.delete(&entry.recording).await;
             }
             Owner::Lost => {}
+        }
+        // The node with the second copy may be away.
+        if entry.owner != Owner::Present {
+            self.egress.index.note_deletion(&entry.recording).await;
         }
         self.egress.index.forget(vec![id]).await
     }
@@ -179,6 +191,13 @@ impl CallRecordings {
 fn request(calls: &[RecordedCall]) -> FindRecordingsRequest {
     FindRecordingsRequest {
         calls: calls.to_vec(),
+        ..FindRecordingsRequest::default()
+    }
+}
+
+fn request_for_voices(calls: &[RecordedCall]) -> FindRecordingsRequest {
+    FindRecordingsRequest {
+        parties: calls.iter().map(|call| call.id.clone()).collect(),
         ..FindRecordingsRequest::default()
     }
 }

@@ -9,12 +9,13 @@ use std::time::Duration;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::other_nodes::is_unknown_call;
 use tandem_api_base::{ApiError, Code};
+use tandem_model::PhoneNumber;
 use tandem_peers::ClockCheck;
 use tandem_recorder::{FilePart, Filter, ForeignFiles, Recording, RecordingError, RecordingId};
 use tandem_wire::internal::FindRecordingsRequest;
 
 use super::found::{Entry, Owner};
-use super::{ClusterIndex, SEARCH_TIMEOUT};
+use super::{ClusterIndex, Found, SEARCH_TIMEOUT};
 use crate::egress::to_wire::recording_failed;
 
 /// The pause between two searches for expired orphans, each of which asks all nodes.
@@ -29,11 +30,31 @@ pub(in crate::egress) struct Orphans {
 /// The part of a page that the nodes have not listed themselves.
 #[derive(Default)]
 pub(in crate::egress) struct Unlisted {
-    pub(in crate::egress) orphans: Vec<Recording>,
+    pub(in crate::egress) recordings: Vec<Recording>,
     /// The silent members with a recording that no other node serves.
     pub(super) silent_owners: BTreeSet<u64>,
     /// Why entries may be missing from the index.
     pub(super) problems: Vec<String>,
+}
+
+impl Unlisted {
+    fn of(found: Found, filter: &Filter, is_listed: fn(&Entry) -> bool) -> Self {
+        let mut unlisted = Self {
+            problems: found.problems,
+            ..Self::default()
+        };
+        for entry in found.entries {
+            if !filter.matches(&entry.recording) {
+                continue;
+            }
+            if is_listed(&entry) {
+                unlisted.recordings.push(entry.recording);
+            } else if entry.owner == Owner::Silent {
+                unlisted.silent_owners.insert(entry.node_id);
+            }
+        }
+        unlisted
+    }
 }
 
 impl Orphans {
@@ -46,23 +67,28 @@ impl Orphans {
 
     /// The orphans that belong on a page of the list. Only the node that a client has asked adds them.
     pub(in crate::egress) async fn list(&self, context: &Context, filter: Filter) -> Unlisted {
-        let mut unlisted = Unlisted::default();
         if context.is_forwarded || filter.only_open {
-            return unlisted;
+            return Unlisted::default();
         }
-        let found = self.index.page(filter.room, filter.before).await;
-        unlisted.problems = found.problems;
-        for entry in found.entries {
-            if entry.recording.project() != filter.project {
-                continue;
-            }
-            if entry.is_orphan() {
-                unlisted.orphans.push(entry.recording);
-            } else if entry.owner == Owner::Silent {
-                unlisted.silent_owners.insert(entry.node_id);
-            }
-        }
-        unlisted
+        let found = self.index.page(filter.room.clone(), filter.before).await;
+        Unlisted::of(found, &filter, Entry::is_orphan)
+    }
+
+    /// The recordings with the voice of a number, of all nodes. A hidden number is not found, or a guess would reveal it.
+    pub(in crate::egress) async fn list_of_number(
+        &self,
+        context: &Context,
+        number: &PhoneNumber,
+        filter: &Filter,
+    ) -> Unlisted {
+        let request = FindRecordingsRequest {
+            parties: vec![number.as_str().trim_start_matches('+').to_owned()],
+            ..FindRecordingsRequest::default()
+        };
+        let found = self.index.find(&request, SEARCH_TIMEOUT).await;
+        let incomplete = found.incomplete_nodes.iter().copied();
+        context.missing_nodes.add(incomplete);
+        Unlisted::of(found, filter, Entry::is_available)
     }
 
     /// Finds an orphan after the request for its recording has failed with `error`.

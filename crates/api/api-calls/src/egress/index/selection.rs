@@ -1,12 +1,13 @@
 //! Decides which recordings a request of `FindRecordings` means.
 //!
-//! A request asks for one id, for *parties* (phone numbers or their pseudonyms), for calls, or else for a page of all
+//! A request asks for one id, for *parties* (phone numbers, their pseudonyms, or ids of calls), for calls, or else for a page of all
 //! recordings. `to_search` makes the database query, which may find too much, and `selects` filters its results.
 
 use tandem_call_log::CallRecord;
 use tandem_call_store::RecordingSearch;
 use tandem_model::CONFERENCE_ROOM_PREFIX;
 use tandem_recorder::Recording;
+use tandem_rooms::VoiceOwner;
 use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 
 use crate::egress::PAGE_LENGTH;
@@ -30,12 +31,7 @@ pub(super) fn party(recording: &Recording) -> Option<&str> {
     if labels.call.is_empty() {
         return None;
     }
-    // Hidden numbers have no label.
-    let number = match labels.number.as_str() {
-        "" => labels.identity.strip_prefix("sip_")?,
-        number => number,
-    };
-    Some(number.trim_start_matches('+'))
+    VoiceOwner::party(&labels.number, &labels.identity)
 }
 
 pub(super) fn to_search(request: &FindRecordingsRequest) -> RecordingSearch {
@@ -66,10 +62,15 @@ pub(super) fn to_search(request: &FindRecordingsRequest) -> RecordingSearch {
 pub(super) fn selects(request: &FindRecordingsRequest, recording: &Recording) -> bool {
     if !request.parties.is_empty() {
         let is_wanted = |party: &str| request.parties.iter().any(|wanted| wanted == party);
-        // An erasure leaves live calls alone.
-        return recording.ended_at.is_some() && party(recording).is_some_and(is_wanted);
+        return party(recording).is_some_and(is_wanted) || has_voice(recording, request);
     }
     request.calls.is_empty() || request.calls.iter().any(|call| has_call(recording, call))
+}
+
+/// Whether one of the request's parties is in the recording, although that is not of its call.
+pub(super) fn has_voice(recording: &Recording, request: &FindRecordingsRequest) -> bool {
+    let mut parties = request.parties.iter();
+    parties.any(|party| recording.voices.contains(party))
 }
 
 /// Whether the recording is of this call, or of its participant or its whole room during the call.
