@@ -419,6 +419,12 @@ async function recordedCall() {
   await follow("Recordings");
   await field("Recordings").getByRole("link", {name: "lobby"}).waitFor();
   await inspect("recordings");
+  await field("Number").fill("+4930000");
+  await see("No recording matches these filters.");
+  await field("Number").fill(call.from);
+  await button("Delete the recording").first().click();
+  await button("Delete", dialog).click();
+  await see("No recording matches these filters.");
 
   await follow("Webhooks");
   await row("Delivered").getByRole("button", {name: "Show"}).click();

@@ -33,8 +33,13 @@ function Row({recording}: {recording: Recording}) {
 }
 
 export function RecordingsPage() {
-  const {page, active, room_name = ""} = route.value.parameters;
-  const filter = {room_name: useSettled(room_name.trim()), active: Boolean(active), page_token: page && {token: page}};
+  const {page, active, room_name = "", phone_number = ""} = route.value.parameters;
+  const filter = {
+    room_name: useSettled(room_name.trim()),
+    phone_number: useSettled(phone_number.trim()),
+    active: Boolean(active),
+    page_token: page && {token: page},
+  };
   const query = useQuery(active ? "live" : "slow", () => listRecordings(filter), [filter]);
   const warning = query.data?.headers.get("Tandem-Warning");
   return (
@@ -45,6 +50,7 @@ export function RecordingsPage() {
     >
       <div class="filters" role="search">
         <Field label="Room" placeholder="The whole name" {...bindParameter("room_name")} />
+        <Field label="Number" placeholder="The whole number" {...bindParameter("phone_number")} />
       </div>
       {warning && <Alert tone="warning">Some recordings may be missing: {warning}</Alert>}
       <Card flush>
@@ -58,7 +64,7 @@ export function RecordingsPage() {
               </ul>
             ) : (
               <Empty>
-                {active || room_name
+                {active || room_name || phone_number
                   ? "No recording matches these filters."
                   : "No recordings yet. A rule can record its calls."}
               </Empty>

@@ -1,5 +1,5 @@
 // The parts of a recording that the list and the page of a call share.
-import {Download, Play} from "lucide-preact";
+import {Download, Play, Trash2} from "lucide-preact";
 import {useEffect, useRef} from "preact/hooks";
 import {Badge, Button, type Tone} from "../../shared/components";
 import {NODE_URL} from "../../shared/twirp";
@@ -7,7 +7,8 @@ import {request} from "../api/client";
 import type {Recording} from "../api/messages";
 import {currentToken} from "../api/provider";
 import {projectHeaders} from "../api/session";
-import {useAction} from "../api/query";
+import {pollNow, useAction} from "../api/query";
+import {Confirm, DialogButton} from "../ui/dialogs";
 import {Failure} from "../ui/feedback";
 import {duration, megabytes, millisecondsOf} from "../ui/format";
 
@@ -57,9 +58,26 @@ function Audio({file, label}: {file: Blob; label: string}) {
   return <audio ref={element} controls autoplay aria-label={label} />;
 }
 
-export function Player({recording: {egress_id, download_url}}: {recording: Recording}) {
+function DeleteButton({recording: {egress_id, room_name}}: {recording: Recording}) {
+  const remove = () => request("livekit.Egress/DeleteEgress", {egress_id}).then(pollNow);
+  const dialog = (close: () => void) => (
+    <Confirm
+      title={`Delete the recording of ${room_name}?`}
+      verb="Delete"
+      destructive
+      onConfirm={remove}
+      onClose={close}
+    >
+      Every copy of {egress_id} is deleted, also in a bucket. You cannot undo this.
+    </Confirm>
+  );
+  return <DialogButton icon={Trash2} dialog={dialog} aria-label="Delete the recording" title="Delete the recording" />;
+}
+
+export function Player({recording}: {recording: Recording}) {
+  const {egress_id, download_url, status} = recording;
   const loading = useAction(() => loadAudio(egress_id));
-  if (!download_url) return null;
+  if (!download_url) return /COMPLETE|FAILED/.test(status) ? <DeleteButton recording={recording} /> : null;
   // The link's host is `recordings.public_url`, which this browser may not reach. Every node accepts its signature.
   const href = NODE_URL + download_url.slice(download_url.lastIndexOf("/v1/recordings/"));
   return (
@@ -74,6 +92,7 @@ export function Player({recording: {egress_id, download_url}}: {recording: Recor
       <a class="btn btn-plain" href={href} download aria-label="Download the recording" title="Download the recording">
         <Download size={16} />
       </a>
+      <DeleteButton recording={recording} />
       <Failure error={loading.error} />
     </div>
   );
