@@ -1,12 +1,13 @@
-"""SeaweedFS as an S3 server whose bucket keeps versions. It uses its default ports, so the test needs `runner.isolate`."""
+"""SeaweedFS as an S3 server whose bucket keeps versions. It has a fixed port, so the test needs `runner.isolate`."""
 import contextlib
 import json
 import subprocess
+from pathlib import Path
 from urllib.parse import quote
 from xml.etree import ElementTree
 
 from . import ROOT
-from .resources import program
+from .resources import free_port, program
 from .wait import until
 
 WEED = ROOT / "target/tools/seaweedfs/bin/weed"
@@ -43,9 +44,15 @@ def server(folder):
     data.mkdir()
     identity = {"name": "tandem", "credentials": [{"accessKey": ACCESS_KEY, "secretKey": SECRET}], "actions": ["Admin"]}
     (folder / "s3.json").write_text(json.dumps({"identities": [identity]}))
+    # Its parts talk over sockets in /tmp that are named after these ports, and that other network namespaces see too.
+    ports = {part: free_port() for part in ("master", "volume", "filer", "s3")}
     command = [WEED, "server", "-ip=127.0.0.1", f"-dir={data}", "-master.volumeSizeLimitMB=64", "-master.electionTimeout=1s", "-volume.max=32",
                "-volume.minFreeSpace=0", "-s3", "-s3.config=s3.json", "-s3.port.iceberg=0", "-filer.localSocket=filer.sock", "-s3.localSocket=s3.sock"]
-    with program(command, folder / "s3.log"):
+    with contextlib.ExitStack() as stack:
+        for part, port in ports.items():
+            command.append(f"-{part}.port.grpc={port}")
+            stack.callback(Path(f"/tmp/seaweedfs-{part}-grpc-{port}.sock").unlink, missing_ok=True)
+        stack.enter_context(program(command, folder / "s3.log"))
         until("the S3 server makes a bucket", lambda: request("PUT", "") is not None)
         assert request("PUT", "?versioning=", VERSIONING) is not None
         assert b"Enabled" in request("GET", "?versioning=")
