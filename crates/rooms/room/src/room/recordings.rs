@@ -45,6 +45,8 @@ struct Recording {
     is_requested: bool,
     /// The calls for which another recording was stopped while this one ran. It keeps their voices.
     kept_calls: Vec<ParticipantSid>,
+    /// The calls that its own pause has paused. `None` if that has begun in another instance of the room, or it has none.
+    paused_calls: Option<Vec<ParticipantSid>>,
 }
 
 struct KeptRequest {
@@ -134,6 +136,7 @@ impl Room {
             name: name.into(),
             is_requested,
             kept_calls: Vec::new(),
+            paused_calls: None,
         });
     }
 
@@ -165,6 +168,16 @@ impl Room {
         };
         let recording = &self.recordings.running[position];
         let (name, calls) = (recording.name.clone(), self.calls_of(recording));
+        if recording.subject == Subject::Room && self.recordings.halts.get(&name).is_none() {
+            // A call that has brought its pause along must outlast the pause of the room.
+            let is_free = |index: &&usize| {
+                !self.participants[**index].has_halt(Halt::Paused)
+                    || self.has_paused_recording(**index)
+            };
+            let free = calls.iter().filter(is_free);
+            let paused = free.map(|index| self.participants[*index].sid().clone());
+            self.recordings.running[position].paused_calls = Some(paused.collect());
+        }
         self.add_halt(&name, Halt::Paused);
         for index in calls {
             self.set_halt_of_call(index, Halt::Paused, true);
@@ -197,8 +210,12 @@ impl Room {
         for other in running.iter().filter(|_| was_paused_by_keys) {
             halts.resume(&other.name);
         }
+        let paused_calls = running[position].paused_calls.take();
         let recording = &self.recordings.running[position];
         let mut calls = self.calls_of(recording);
+        if let Some(paused) = paused_calls.filter(|_| had_own_pause) {
+            calls.retain(|index| paused.contains(self.participants[*index].sid()));
+        }
         // The file of an agent is paused for the sake of the room's calls.
         let follows_calls = calls.is_empty()
             && !had_own_pause
@@ -218,7 +235,7 @@ impl Room {
             return;
         };
         let recording = self.recordings.running.remove(position);
-        let had_own_pause = self.recordings.halts.resume(&recording.name);
+        self.recordings.halts.resume(&recording.name);
         self.recordings.forget_keys_if_idle();
         // The stop of such a recording is only kept by its call, which can lift it.
         let is_own = matches!(
@@ -244,7 +261,7 @@ impl Room {
                 }
             }
             // Otherwise no recording would be left by which the call can be resumed.
-            if had_own_pause || is_last {
+            if is_last {
                 self.resume_call(index);
             }
         }

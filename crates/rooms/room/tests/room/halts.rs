@@ -117,6 +117,23 @@ fn call_is_paused_until_each_pause_has_ended() {
 }
 
 #[test]
+fn pause_of_a_call_outlasts_that_of_its_next_room_and_a_stop() {
+    let mut paused = recorded("a");
+    paused.insert("sip.recordingPaused".into(), "true".into());
+    let mut room = room_with(1, paused);
+    enter(&mut room, 2, recorded("b"));
+    record(&mut room, RECORDER, Subject::Room, Some(request()));
+    room.pause_recording(&sid(RECORDER));
+    room.resume_recording(&sid(RECORDER));
+    assert_eq!(state(&room, RECORDER).left_out, [sid(1)]);
+
+    record(&mut room, OTHER_RECORDER, Subject::Call(sid(2)), None);
+    room.pause_recording(&sid(RECORDER));
+    room.stop_recording(&sid(RECORDER));
+    assert!(state(&room, OTHER_RECORDER).is_paused);
+}
+
+#[test]
 fn pause_by_keys_takes_in_newcomers_and_ends_for_all() {
     let mut first = room_with(1, recorded("a"));
     record(&mut first, RECORDER, Subject::Call(sid(1)), None);
