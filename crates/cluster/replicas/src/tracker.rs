@@ -198,6 +198,12 @@ impl ReplicaTracker {
             .any(|data| data.content() == content && data.has_last_copies())
     }
 
+    /// Whether all other members answer.
+    #[must_use]
+    pub fn are_all_running(&self) -> bool {
+        Candidates::of(&self.nodes).down().next().is_none()
+    }
+
     /// Whether this node is the only member.
     #[must_use]
     pub fn is_alone(&self) -> bool {

@@ -28,7 +28,7 @@ use tandem_wire::internal::record_entry::Change;
 use crate::database::{self, Scan};
 use crate::gaps::{EPOCH, GapFiles};
 use crate::local::LocalFile;
-use crate::replication::{RECORDS_LEDGER, has_uncopied_records};
+use crate::replication::RECORDS_LEDGER;
 use crate::sql::{Sql, Sqlite, random_id};
 use crate::{CallStore, Scope, StoreError};
 
@@ -60,7 +60,9 @@ impl RecordsBackup {
         // A full disk must not prevent a backup.
         let is_settled = self.store.settle(Scope::Node, SETTLE_TIMEOUT).await.is_ok();
         let is_alone = self.tracker.is_alone();
-        if !is_alone && !self.tracker.has_last_copies(Content::CallRecords) {
+        let is_copied = !is_alone && !self.tracker.has_last_copies(Content::CallRecords);
+        // A node that is down may have had the other copies.
+        if is_copied && self.tracker.are_all_running() {
             return Ok(stream::empty().boxed());
         }
         let has_all_calls = is_settled
@@ -73,12 +75,12 @@ impl RecordsBackup {
         Ok(stream::try_unfold(pages, move |pages| next_part(store.clone(), pages)).boxed())
     }
 
-    /// Like [`Self::parts`], from the folder of a node's records. That node may be running or not.
+    /// Like [`Self::parts`], from the folder of a node's records. That node may be running or not. Nothing tells whether the other copies still exist, so all records are written.
     ///
     /// # Errors
     /// If the database cannot be read, or `backup` cannot be written.
     pub fn write_from_dir(dir: &Path, backup: &mut impl Write) -> Result<(), StoreError> {
-        if LocalFile::in_dir(dir).size() == 0 || !has_uncopied_records(dir) {
+        if LocalFile::in_dir(dir).size() == 0 {
             return Ok(());
         }
         let mut sqlite = Sqlite::for_reading(&dir.join("calls.db"))?;

@@ -1,14 +1,14 @@
 //! A ledger, with the file that keeps it over a restart.
 
 use std::io::{self, ErrorKind};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Instant;
 
 use tandem_tasks::lock;
 use tokio::task::spawn_blocking;
 
-use super::ledger::{Ledger, Location};
+use super::ledger::Ledger;
 
 pub(crate) const RECORDS_LEDGER: &str = "replicas.json";
 /// A file of its own, because release 0.4.0 could not read its marks.
@@ -70,14 +70,4 @@ impl LedgerFile {
             Err(error) => tracing::debug!(%error, "a ledger of replicas cannot be written"),
         }
     }
-}
-
-/// Whether the ledger in this folder leaves open that some records have no other copy. Blocks.
-pub(crate) fn has_uncopied_records(dir: &Path) -> bool {
-    let bytes = std::fs::read(dir.join(RECORDS_LEDGER)).unwrap_or_default();
-    Ledger::decode(&bytes, Instant::now()).map_or(true, |ledger| {
-        ledger
-            .marks()
-            .any(|(mark, _)| matches!(mark.location, Location::Nowhere { .. }))
-    })
 }

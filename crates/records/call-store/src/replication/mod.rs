@@ -40,7 +40,7 @@ use self::abandoned::{close_abandoned_calls, recall_latest_calls};
 pub use self::client::RecordPeers;
 pub use self::feed::CallFeed;
 use self::ledger_file::RECORDINGS_LEDGER;
-pub(crate) use self::ledger_file::{RECORDS_LEDGER, has_uncopied_records};
+pub(crate) use self::ledger_file::RECORDS_LEDGER;
 use self::recording_copies::RecordingCopies;
 pub use self::recording_files::{RecordingFile, RecordingFiles};
 use self::repair::Repair;
