@@ -3,7 +3,7 @@ import contextlib
 import subprocess
 import threading
 
-from application import live_call, move, record_by_attribute, record_room, recordings
+from application import live_call, move, record_by_attribute, record_by_twilio, record_room, recordings
 from kit.wait import until
 from single import await_tones, node_with_callers
 from store import Store
@@ -65,6 +65,38 @@ def voice_is_erased_from_a_room_that_the_call_has_left():
         assert list(tones_on_disk(node).values()) == [{other.voice}]
 
 
+def erasure_follows_voices_and_not_rooms():
+    with node_with_callers(2) as (node, (guest, host)):
+        record_by_twilio(node, live_call(node, host))
+        move(node, live_call(node, host), "desk")
+        record_room(node, live_call(node, host))
+        (before,) = until("the room is recorded", lambda: [one for one in recordings(node) if "room_composite" in one])
+        node.api("Egress/StopEgress", {"egress_id": before["egress_id"]})
+        move(node, live_call(node, guest), "desk")
+        await_tones(node, [guest.voice])
+        until("the voice is in the index", lambda: recordings(node, phone_number=guest.user))
+        for caller in guest, host:
+            hang_up(node, caller)
+        await_complete(node, 2)
+        assert erase(node, guest) == 0
+        assert [one["egress_id"] for one in recordings(node)] == [before["egress_id"]]
+        assert guest.voice not in set().union(*tones_on_disk(node).values())
+
+
+def further_versions_go_and_another_file_of_the_name_stays():
+    with Store() as store, node_with_callers(1, {"recordings.s3": store.settings("calls")}) as (node, (caller,)):
+        record_room(node, live_call(node, caller))
+        await_tones(node, [caller.voice])
+        hang_up(node, caller)
+        node.ask("Egress/StopEgress", {"egress_id": recordings(node)[0]["egress_id"]})
+        await_complete(node)
+        ((path, versions),) = store.versions_by_path.items()
+        for content in *versions.values(), b"another file":
+            store.add(path, content)
+        assert erase(node, caller) == 0
+        assert list(versions.values()) == [b"another file"]
+
+
 def locked_version_is_reported_and_deleted_later():
     with recorded_caller() as (store, node, caller):
         hang_up(node, caller)
@@ -84,13 +116,18 @@ def repeated_upload_in_a_former_bucket_is_erased():
         caller.dialog.hang_up()
         assert killed.wait(30)
         node.settings["recordings.s3"] = store.settings("second")
+        node.configure()
         node.start()
         await_complete(node)
         node.stop()
         node.settings["recordings.s3"] = store.settings("third")
+        node.configure()
         node.start()
         assert {path.split("/")[1] for path in store.files()} == {"calls", "second"}
         node.run("recording", "download", recordings(node)[0]["egress_id"], "played.wav")
+        store.is_locked = True
+        assert [erase(node, caller) for _ in range(2)] == [INCOMPLETE] * 2
+        store.is_locked = False
         assert erase(node, caller) == 0
         assert not any(store.versions_by_path.values())
 
@@ -124,6 +161,7 @@ def role_is_fetched_once_and_only_for_the_nodes_bucket():
         # The variables of the test's own host must not count, and its metadata service must not be asked.
         unset = dict.fromkeys(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", *sources["sts"], *sources["pod"]], "")
         node.settings["recordings.s3"] = {"bucket": "calls", "endpoint": store.url}
+        node.configure()
 
         def record(output):
             node.api("RoomService/CreateRoom", {"name": "desk"})
@@ -148,5 +186,6 @@ def role_is_fetched_once_and_only_for_the_nodes_bucket():
 
 TESTS = {test.__name__: test for test in (
     voice_is_erased_from_a_room_that_the_call_has_left, locked_version_is_reported_and_deleted_later, repeated_upload_in_a_former_bucket_is_erased,
-    crash_leaves_no_parts, role_is_fetched_once_and_only_for_the_nodes_bucket,
+    erasure_follows_voices_and_not_rooms, further_versions_go_and_another_file_of_the_name_stays, crash_leaves_no_parts,
+    role_is_fetched_once_and_only_for_the_nodes_bucket,
 )}

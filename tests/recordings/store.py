@@ -70,8 +70,10 @@ class Store(ThreadingHTTPServer):
             return 200, self.add(path, body), b""
         if method == "DELETE":
             return self.delete(path, query.get("versionId"))
-        content = next(reversed(self.versions_by_path.get(path, {}).values()), None)
-        return (404, {}, b"") if content is None else self.read(content, fields["Range"])
+        version, content = next(reversed(self.versions_by_path.get(path, {}).items()), (None, None))
+        if content is None:
+            return 404, {"x-amz-delete-marker": "true", "x-amz-version-id": version} if version else {}, b""
+        return self.read(version, content, fields["Range"])
 
     def credentials(self, path):
         if path == "/latest/api/token" or path.endswith("security-credentials/"):
@@ -117,8 +119,8 @@ class Store(ThreadingHTTPServer):
         return 204, {}, b""
 
     @staticmethod
-    def read(content, wanted):
-        fields = {"ETag": '"1"', "Last-Modified": "Tue, 05 Jan 2027 12:00:00 GMT"}
+    def read(version, content, wanted):
+        fields = {"x-amz-version-id": version, "ETag": '"1"', "Last-Modified": "Tue, 05 Jan 2027 12:00:00 GMT"}
         if not wanted:
             return 200, fields, content
         first, last = map(int, re.findall(r"\d+", wanted))

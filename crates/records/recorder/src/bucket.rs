@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use tokio::fs::File;
 use tokio::io::AsyncReadExt as _;
 
-use crate::http_client::Transport;
+use crate::http_client::{Transport, Version};
 
 /// The bytes of one request of an upload. S3 requires at least 5 MiB.
 pub(crate) const PART_OCTETS: u64 = 8 << 20;
@@ -197,22 +197,37 @@ impl OpenBucket {
         Ok(self.checked(self.store.get_range(key, range).await)?.into())
     }
 
-    /// Deletes this version of an object, or else each one of this size. Deleting a missing object succeeds.
+    /// Deletes every version of an object, or only those of this `size`. `version` is one that is known. Deleting a missing object succeeds.
     pub(crate) async fn delete(
         &self,
         key: &Path,
         version: Option<&str>,
-        size: u64,
+        size: Option<u64>,
     ) -> io::Result<()> {
         if let Some(version) = version {
-            return self.delete_version(key, version).await;
+            self.delete_version(key, version).await?;
         }
-        self.unless_missing(self.store.delete(key).await)?;
-        // A bucket with versions has only hidden the object behind a marker.
-        let Some(marker) = self.transport.delete_marker() else {
-            return Ok(());
-        };
-        self.delete_version(key, &marker).await?;
+        let presence = self.look_up(key).await?;
+        let has_versions = self.transport.version().is_some();
+        match presence {
+            Presence::Size(found) if size.is_some_and(|size| size != found) => {
+                if !has_versions {
+                    return Ok(());
+                }
+            }
+            // Only another program can have added a version.
+            Presence::Absent | Presence::Unknown if version.is_some() && !has_versions => {
+                return Ok(());
+            }
+            Presence::Size(_) | Presence::Absent | Presence::Unknown => {
+                self.unless_missing(self.store.delete(key).await)?;
+                // A bucket with versions has only hidden the object behind a marker.
+                let Some(Version::Marker(marker)) = self.transport.version() else {
+                    return Ok(());
+                };
+                self.delete_version(key, &marker).await?;
+            }
+        }
         let query = [("versions", ""), ("prefix", key.as_ref())];
         let listing = self.send(Method::GET, &Path::default(), &query).await?;
         let versions = listing.and_then(|xml| versions_of(&xml, key.as_ref(), size));
@@ -329,8 +344,8 @@ fn attributes(content_type: String) -> Attributes {
     Attributes::from_iter([(Attribute::ContentType, content_type)])
 }
 
-/// The versions of a key with this size, from the response to ListObjectVersions. `None` unless that is a complete list.
-fn versions_of(xml: &str, key: &str, size: u64) -> Option<Vec<String>> {
+/// The versions of a key, or those with this size, from the response to ListObjectVersions. `None` unless that is a complete list.
+fn versions_of(xml: &str, key: &str, size: Option<u64>) -> Option<Vec<String>> {
     fn field<'a>(node: roxmltree::Node<'a, '_>, name: &str) -> Option<&'a str> {
         node.children()
             .find(|child| child.has_tag_name(name))?
@@ -344,7 +359,11 @@ fn versions_of(xml: &str, key: &str, size: u64) -> Option<Vec<String>> {
     list.children()
         .filter(|one| one.has_tag_name("Version") && field(*one, "Key") == Some(key))
         // An earlier file may have had the same name.
-        .filter(|one| field(*one, "Size").is_none_or(|text| text.parse() == Ok(size)))
+        .filter(|one| {
+            field(*one, "Size")
+                .zip(size)
+                .is_none_or(|(text, size)| text.parse() == Ok(size))
+        })
         .map(|one| field(one, "VersionId").map(str::to_owned))
         .collect()
 }
@@ -372,11 +391,11 @@ mod tests {
             let xml = format!(
                 r#"<ListVersionsResult xmlns="http://s3.amazonaws.com/doc/2006-03-01/"><IsTruncated>{is_truncated}</IsTruncated>{rows}</ListVersionsResult>"#
             );
-            versions_of(&xml, "a&b.wav", 7)
+            versions_of(&xml, "a&b.wav", Some(7))
         };
         assert_eq!(versions(false), Some(vec!["v1".into(), "null".into()]));
         assert_eq!(versions(true), None);
-        assert_eq!(versions_of("<ListBucketResult/>", "a", 7), None);
+        assert_eq!(versions_of("<ListBucketResult/>", "a", None), None);
     }
 
     #[test]

@@ -14,7 +14,7 @@ impl ForeignFiles {
     /// Whether the file is in a bucket whose credentials this node has.
     #[must_use]
     pub fn has_access(&self, recording: &Recording) -> bool {
-        uploaded(recording).is_ok_and(|recording| self.0.objects().bucket(&recording).is_ok())
+        recording.may_be_in_bucket() && self.0.objects().bucket(&recording.to_foreign()).is_ok()
     }
 
     /// As [`Recorder::read`](crate::Recorder::read).

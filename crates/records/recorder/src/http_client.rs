@@ -42,13 +42,19 @@ pub(crate) struct Transport {
     outcome: Arc<Mutex<Outcome>>,
 }
 
+/// The version that a request has made or met, in a bucket that keeps versions.
+pub(crate) enum Version {
+    Object,
+    /// A delete marker with this id.
+    Marker(String),
+}
+
 /// All fields but `has_failed` describe the last request.
 #[derive(Default)]
 struct Outcome {
     fault: Option<io::Error>,
     is_refused: bool,
-    /// The version of the delete marker that it has made or met.
-    delete_marker: Option<String>,
+    version: Option<Version>,
     /// Whether any request has got no response, or a server's error.
     has_failed: bool,
 }
@@ -70,8 +76,8 @@ impl Transport {
         })
     }
 
-    pub(crate) fn delete_marker(&self) -> Option<String> {
-        self.outcome().delete_marker.take()
+    pub(crate) fn version(&self) -> Option<Version> {
+        self.outcome().version.take()
     }
 
     pub(crate) fn is_refused(&self) -> bool {
@@ -123,7 +129,7 @@ impl HttpService for Transport {
                 Err(error) => Some(request_fault(error)),
             },
             is_refused: status.is_some_and(|one| one.is_redirection() || one.is_client_error()),
-            delete_marker: result.as_ref().ok().and_then(delete_marker),
+            version: result.as_ref().ok().and_then(version),
             has_failed: outcome.has_failed || status.is_none_or(|one| one.is_server_error()),
         };
         result.map_err(|error| HttpError::new(error_kind(&error), error))
@@ -142,11 +148,14 @@ impl fmt::Debug for Transport {
     }
 }
 
-fn delete_marker(response: &HttpResponse) -> Option<String> {
+fn version(response: &HttpResponse) -> Option<Version> {
     let field = |name| response.headers().get(name)?.to_str().ok();
-    // While versioning is suspended, a marker has this id.
-    let version = field("x-amz-version-id").unwrap_or("null");
-    (field("x-amz-delete-marker") == Some("true")).then(|| version.to_owned())
+    let id = field("x-amz-version-id");
+    if field("x-amz-delete-marker") == Some("true") {
+        // While versioning is suspended, a marker has this id.
+        return Some(Version::Marker(id.unwrap_or("null").to_owned()));
+    }
+    id.filter(|id| *id != "null").map(|_| Version::Object)
 }
 
 fn status_fault(status: StatusCode) -> Option<io::Error> {

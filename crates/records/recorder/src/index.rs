@@ -299,6 +299,7 @@ mod tests {
             regions: None,
             is_foreign: false,
             replication: crate::Replication::default(),
+            has_all_voices: true,
             voices: BTreeSet::new(),
             version: None,
             attempts: Vec::new(),

@@ -158,6 +158,11 @@ impl LegRecording {
         self.participant.press(key);
     }
 
+    /// Names the room whose phones the call hears now.
+    pub fn follow_room(&self, room: &RoomName) {
+        self.participant.state().room = Some(room.clone());
+    }
+
     /// Narrows the regions that may keep the recording, as when the call enters a room that is bound to some.
     pub fn bind_to(&self, residency: &Residency) {
         self.participant.state().residency = Some(residency.clone());

@@ -110,7 +110,7 @@ impl Objects<'_> {
             let store = self.open(recording, &bucket).await?;
             let is_moved = store.look_up(&key).await? == Presence::Size(recording.size);
             if is_moved {
-                store.delete(&key, None, recording.size).await?;
+                store.delete(&key, None, Some(recording.size)).await?;
             }
             match bucket.beside(url) {
                 Some(former) => bucket = former,
@@ -121,7 +121,7 @@ impl Objects<'_> {
         }
         let store = self.open(recording, &bucket).await?;
         let version = recording.version.as_deref();
-        store.delete(&key, version, recording.size).await
+        store.delete(&key, version, recording.telling_size()).await
     }
 
     async fn delete_attempt(&self, recording: &Recording, attempt: &Attempt) -> io::Result<()> {
@@ -129,13 +129,14 @@ impl Objects<'_> {
         let bucket = bucket.ok_or_else(|| out_of_reach(&attempt.bucket))?;
         let store = self.open(recording, &bucket).await?;
         abort_multipart(&store, attempt).await?;
-        let key = key(&attempt.key)?;
-        match store.look_up(&key).await? {
-            // Another recording has taken the name since.
-            Presence::Size(size) if size != recording.size => Ok(()),
-            Presence::Absent => Ok(()),
-            Presence::Size(_) | Presence::Unknown => store.delete(&key, None, recording.size).await,
-        }
+        // The name may have got its id only after this attempt.
+        let is_present_name = attempt.key == recording.file_name();
+        let size = if is_present_name {
+            recording.telling_size()
+        } else {
+            Some(recording.size)
+        };
+        store.delete(&key(&attempt.key)?, None, size).await
     }
 
     /// The bucket that a request has named, or else the one in the node's present settings.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Instant;
 
-use tandem_model::{ParticipantSid, Residency, TrackId};
+use tandem_model::{ParticipantSid, Residency, RoomName, TrackId};
 use tandem_rooms::{
     ParticipantInfo, ParticipantKind, ParticipantSink, RecorderChange, RecorderSink, RoomEvent,
     RoomUpdate, VoiceOwner, VoiceSource,
@@ -100,6 +100,8 @@ pub(crate) struct State {
     pub(crate) is_track_muted: Option<bool>,
     /// The regions of the call, for the recording of a leg. Other recordings ask their room.
     pub(crate) residency: Option<Residency>,
+    /// The room that the call has entered since, for the recording of a leg.
+    pub(crate) room: Option<RoomName>,
     /// The phones whose audio has been added since the session last took them.
     pub(crate) new_owners: Vec<Arc<VoiceOwner>>,
     /// The [`VoiceSource::number`] of each phone's track whose audio has been added.
@@ -129,6 +131,7 @@ impl Participant {
             ended_at: None,
             is_track_muted: None,
             residency: None,
+            room: None,
             new_owners: Vec::new(),
             heard: BTreeSet::new(),
             pressed: String::new(),

@@ -215,6 +215,8 @@ impl Recorder {
             regions: None,
             is_foreign: false,
             replication: crate::Replication::default(),
+            // A leg's room may be on another node.
+            has_all_voices: leg.is_none(),
             voices: BTreeSet::new(),
             version: None,
             attempts: Vec::new(),

@@ -11,9 +11,8 @@ use tandem_telemetry::instruments;
 use crate::replica::Replication;
 use crate::{Bucket, Format, Layout, RecordingId, SampleRate};
 
-/// The most entries of [`Recording::voices`], which are two for each call.
+/// The most entries of [`Recording::voices`], which are two for each call. An erasure finds further calls by their records.
 const MAX_VOICES: usize = 20_000;
-const TOO_MANY_VOICES: &str = "it has too many callers to list: an erasure finds later ones only by the records of their calls";
 
 /// A request to start a recording.
 pub struct Request {
@@ -87,6 +86,9 @@ pub struct Recording {
     /// The copies of the file at other nodes.
     #[serde(default, skip_serializing_if = "Replication::is_empty")]
     pub replication: Replication,
+    /// Whether [`Self::voices`] has all calls of the recorded room. Earlier releases have noted none.
+    #[serde(default)]
+    pub has_all_voices: bool,
     /// The id and the [`VoiceOwner::party`] of each call in the file, except that of the labels. The store of call records indexes them.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub voices: BTreeSet<String>,
@@ -202,16 +204,24 @@ impl Recording {
         self.is_in_bucket() || !self.attempts.is_empty()
     }
 
-    pub(crate) fn add_voice(&mut self, owner: &VoiceOwner) {
-        if self.is_streamed || owner.call == self.labels.call {
-            return;
+    /// Returns whether the entry has changed.
+    pub(crate) fn add_voice(&mut self, owner: &VoiceOwner) -> bool {
+        if self.is_streamed || owner.call == self.labels.call || self.voices.contains(&owner.call) {
+            return false;
         }
-        if self.voices.len() < MAX_VOICES {
-            self.voices.insert(owner.call.clone());
-            self.voices.extend(owner.party.clone());
-        } else if !self.labels.notices.iter().any(|one| one == TOO_MANY_VOICES) {
-            self.labels.notices.push(TOO_MANY_VOICES.to_owned());
+        if self.voices.len() >= MAX_VOICES {
+            return std::mem::take(&mut self.has_all_voices);
         }
+        self.voices.insert(owner.call.clone());
+        self.voices.extend(owner.party.clone());
+        true
+    }
+
+    /// The size by which its objects are told from those of another file with the same name. `None` if the name has an id.
+    pub(crate) fn telling_size(&self) -> Option<u64> {
+        let has = |id: &str| !id.is_empty() && self.stem.contains(id);
+        let is_own_name = has(&self.id.to_string()) || has(&self.labels.call);
+        (!is_own_name).then_some(self.size)
     }
 
     /// Whether the file is complete and stays on a node's disk, so that it needs a second copy in a cluster.

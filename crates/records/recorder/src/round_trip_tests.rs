@@ -12,7 +12,7 @@ samples! { s,
     struct Recording {
         id, project: s.any::<ProjectId>().to_field(), room, labels, status, started_at, ended_at, format, stem,
         is_encrypted, store, is_streamed, location, size, error, regions, is_foreign, replication,
-        voices, version, attempts,
+        has_all_voices, voices, version, attempts,
     }
     struct Attempt { bucket, key, multipart }
     type RecordingId = Self::new(s.within(0..1 << 62), &s.any::<String>());

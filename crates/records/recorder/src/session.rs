@@ -7,9 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
-use tandem_model::{
-    CONFERENCE_ROOM_PREFIX, ReasonCode, Region, Residency, RoomName, SocketUrl, attribute,
-};
+use tandem_model::{ReasonCode, Region, Residency, RoomName, SocketUrl};
 use tandem_rooms::{Departure, ParticipantHandle, RecorderSink as _, Rooms, VoiceOwner};
 use tandem_tasks::coarse_deadline;
 use tokio::sync::watch;
@@ -245,27 +243,29 @@ impl Session {
 
     /// Returns whether the recording has new voices.
     fn note_voices(&self, recording: &mut Recording) -> bool {
-        let before = recording.voices.len();
-        let owners = std::mem::take(&mut self.participant.state().new_owners);
-        for owner in owners {
-            recording.add_voice(&owner);
-        }
-        if self.handle.is_none() && recording.status != Status::Paused {
-            for owner in self.partners(&recording.labels.call) {
-                recording.add_voice(&owner);
-            }
-        }
-        recording.voices.len() > before
+        let taken = std::mem::take(&mut self.participant.state().new_owners);
+        let present = self.present_phones(recording);
+        let owners = taken.iter().map(AsRef::as_ref).chain(&present);
+        owners.filter(|owner| recording.add_voice(owner)).count() > 0
     }
 
-    /// The phones that the peer of a recorded leg hears. The leg's audio is mixed already, so only the room can name them.
-    fn partners(&self, call: &str) -> Vec<VoiceOwner> {
-        let is_conference = self.room.as_str().starts_with(CONFERENCE_ROOM_PREFIX);
-        let mut others = self.rooms.list_participants(&self.room);
-        others.retain(|other| {
-            let partner = other.attributes.get(attribute::BRIDGED_CALL_ID);
-            is_conference || partner.is_some_and(|partner| **partner == *call)
-        });
-        others.iter().filter_map(VoiceOwner::of).collect()
+    /// The phones that count although no frame has named them.
+    fn present_phones(&self, recording: &Recording) -> Vec<VoiceOwner> {
+        if recording.status == Status::Paused {
+            return Vec::new();
+        }
+        if self.handle.is_none() {
+            // The audio of a leg is mixed already.
+            let room = self.participant.state().room.clone();
+            return self
+                .rooms
+                .audible_phones(room.as_ref().unwrap_or(&self.room));
+        }
+        if !recording.labels.identity.is_empty() {
+            return Vec::new();
+        }
+        // The others in a room also talk to a caller who only listens.
+        let participants = self.rooms.list_participants(&self.room);
+        participants.iter().filter_map(VoiceOwner::of).collect()
     }
 }

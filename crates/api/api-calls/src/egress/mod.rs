@@ -252,7 +252,13 @@ impl EgressService {
             self.audit.record(context.actor(), action).await?;
         }
         let error = match self.delete_at_node(context, &request).await {
-            Ok(answer) => return Ok(answer),
+            Ok(answer) => {
+                // A former holder of the entry would report a gap. A deletion must work on a full disk too.
+                if !context.is_forwarded {
+                    let _ = self.index.forget(vec![id]).await;
+                }
+                return Ok(answer);
+            }
             Err(error) => error,
         };
         let orphan = self.orphans.find(context, id, error).await?;
@@ -282,6 +288,8 @@ impl EgressService {
             for (node, is_running) in self.forwarder.other_members() {
                 if is_running {
                     deletions.push(self.delete_copy(node, &asked));
+                } else {
+                    context.missing_nodes.add([node]);
                 }
             }
             for deleted in join_all(deletions).await {

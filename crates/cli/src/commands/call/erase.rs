@@ -76,6 +76,9 @@ fn render(erased: &EraseCallsResponse) -> String {
 
 fn summary(erased: &EraseCallsResponse) -> String {
     if erased.call_ids.is_empty() && erased.recording_ids.is_empty() {
+        if !erased.problems.is_empty() {
+            return "Erased nothing yet.\n".to_owned();
+        }
         return "Erased nothing: no ended call with this whole number was found.\n".to_owned();
     }
     let is_cut = erased.call_ids.len() >= MAX_NAMED_CALLS;

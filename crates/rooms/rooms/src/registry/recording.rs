@@ -11,7 +11,10 @@ use tandem_room::{RoomSnapshot, Subject};
 
 use super::{NoSuchRoom, Rooms};
 use crate::join::ParticipantHandle;
-use crate::{ChangedCalls, ChangedRooms, RecorderChange, RecorderSink, RecordingRequest};
+use crate::{
+    ChangedCalls, ChangedRooms, ECHO_ROOM, RecorderChange, RecorderSink, RecordingRequest,
+    VoiceOwner,
+};
 
 /// The parts of a room that may need a recording now.
 pub struct NewSubjects {
@@ -27,6 +30,19 @@ pub struct NewSubjects {
 }
 
 impl Rooms {
+    /// The phones in a room of this node that other callers can hear.
+    #[must_use]
+    pub fn audible_phones(&self, name: &RoomName) -> Vec<VoiceOwner> {
+        let shard = self.shard(name);
+        let room = shard.rooms_by_name.get(name);
+        let Some(room) = room.filter(|_| name.as_str() != ECHO_ROOM) else {
+            return Vec::new();
+        };
+        let mut participants = room.state().participants();
+        participants.retain(|one| !room.state().is_waiting(&one.sid));
+        participants.iter().filter_map(VoiceOwner::of).collect()
+    }
+
     /// Adds a hidden participant that receives all audio until `subject` is gone. It must leave after that.
     /// `request` is `None` for an automatic recording.
     ///

@@ -117,7 +117,10 @@ impl CallRecordings {
             let mut outcomes = stream::iter(deletions).buffered(MAX_DELETIONS);
             while let Some((id, outcome)) = outcomes.next().await {
                 match outcome {
-                    Ok(()) => erased.ids.push(id.into()),
+                    Ok(missing_nodes) => {
+                        erased.ids.push(id.into());
+                        erased.missing_nodes = erased.missing_nodes.max(missing_nodes);
+                    }
                     Err(error) => {
                         let problem = format!("recording {id} is not erased: {}", error.message);
                         erased.problems.push(problem);
@@ -152,26 +155,28 @@ impl CallRecordings {
         }
     }
 
-    async fn delete(&self, entry: &Entry) -> Result<(), ApiError> {
-        let id = entry.recording.id;
-        match entry.owner {
+    /// Returns the number of nodes that have not answered, and may still have a copy.
+    async fn delete(&self, entry: &Entry) -> Result<u32, ApiError> {
+        let missing_nodes = match entry.owner {
             // A node whose database was damaged may still have a recording that seems deleted.
             Owner::Present | Owner::Deleted => self.delete_at_owner(entry).await?,
             // The entry stays, so that a repeat also removes it from the index of that node.
             Owner::Silent => return Err(unanswered(entry)),
             Owner::Lost if entry.recording.may_be_in_bucket() => {
-                return self.egress.orphans.delete(&entry.recording).await;
+                return self
+                    .egress
+                    .orphans
+                    .delete(&entry.recording)
+                    .await
+                    .map(|()| 0);
             }
-            Owner::Lost => {}
-        }
-        // The node with the second copy may be away.
-        if entry.owner != Owner::Present {
-            self.egress.index.note_deletion(&entry.recording).await;
-        }
-        self.egress.index.forget(vec![id]).await
+            Owner::Lost => 0,
+        };
+        self.egress.index.forget(vec![entry.recording.id]).await?;
+        Ok(missing_nodes)
     }
 
-    async fn delete_at_owner(&self, entry: &Entry) -> Result<(), ApiError> {
+    async fn delete_at_owner(&self, entry: &Entry) -> Result<u32, ApiError> {
         let context = Context {
             // This caller has the grant for recordings and no other. The operator's token need not have it.
             caller: Caller::of_recording_link(self.project),
@@ -183,7 +188,7 @@ impl CallRecordings {
         match self.egress.delete_at_node(&context, &request).await {
             Err(error) if error.code != Code::NotFound => Err(error),
             Err(_) if context.missing_nodes.count() > 0 => Err(unanswered(entry)),
-            Ok(_) | Err(_) => Ok(()),
+            Ok(_) | Err(_) => Ok(context.missing_nodes.count()),
         }
     }
 }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use tandem_recorder::{Recording, RecordingId};
+use tandem_recorder::{Recording, RecordingId, Status};
 use tandem_wire::internal::{FindRecordingsReply, RecordingRow};
 
 /// The state of the node that has written an entry.
@@ -31,7 +31,22 @@ pub(super) struct Entry {
 impl Entry {
     /// Whether other nodes serve the recording in place of its own.
     pub(super) fn is_orphan(&self) -> bool {
-        matches!(self.owner, Owner::Silent | Owner::Lost) && self.recording.is_in_bucket()
+        match self.owner {
+            Owner::Lost if self.recording.status == Status::Failed => true,
+            Owner::Silent | Owner::Lost => self.recording.is_in_bucket(),
+            Owner::Present | Owner::Deleted => false,
+        }
+    }
+
+    /// A recording that has not ended before its node was lost has no second copy. It stays in the list, so that the loss shows.
+    fn fail_if_lost(mut self) -> Self {
+        let recording = &mut self.recording;
+        if self.owner == Owner::Lost && !recording.status.is_final() {
+            recording.status = Status::Failed;
+            recording.ended_at.get_or_insert(recording.started_at);
+            recording.error = Some(format!("the file was lost with node {}", self.node_id));
+        }
+        self
     }
 
     /// Whether some node serves the recording.
@@ -74,7 +89,11 @@ pub(super) fn merge(
             }
         }
     }
-    entries.into_values().rev().collect()
+    entries
+        .into_values()
+        .rev()
+        .map(Entry::fail_if_lost)
+        .collect()
 }
 
 /// The state of the node that wrote `row`, which came in the reply `holder`. A copy gets `Deleted` if its origin has
@@ -117,6 +136,19 @@ mod tests {
             origin,
             rows: Vec::from_iter(has_row.then_some(row)),
             problems: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn unfinished_recording_of_a_lost_node_is_listed_as_failed() {
+        let mut copy = reply(2, 20, true);
+        copy.rows[0].json = JSON.replace("Complete", "Active");
+        for (is_member, status) in [(true, Status::Active), (false, Status::Failed)] {
+            let entry = &merge(&[copy.clone()], |_| is_member)[0];
+            assert_eq!(
+                (entry.recording.status, entry.is_orphan()),
+                (status, !is_member)
+            );
         }
     }
 

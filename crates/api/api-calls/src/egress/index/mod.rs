@@ -267,7 +267,7 @@ impl ClusterIndex {
     }
 
     /// Removes entries at all nodes that answer. The outbox alone would reach only the present holders of this node's copies.
-    async fn forget(&self, ids: Vec<RecordingId>) -> Result<(), ApiError> {
+    pub(super) async fn forget(&self, ids: Vec<RecordingId>) -> Result<(), ApiError> {
         if ids.is_empty() {
             return Ok(());
         }

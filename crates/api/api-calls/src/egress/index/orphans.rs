@@ -160,7 +160,7 @@ impl Orphans {
             if recording.ended_at.is_some_and(|end| end >= limit) {
                 continue;
             }
-            let is_gone = if entry.is_orphan() {
+            let is_gone = if entry.is_orphan() && recording.may_be_in_bucket() {
                 self.delete_file(recording).await.is_ok()
             } else {
                 matches!(entry.owner, Owner::Deleted | Owner::Lost)

@@ -81,6 +81,10 @@ fn has_call(recording: &Recording, call: &RecordedCall) -> bool {
     if labels.call == call.id || (!labels.call.is_empty() && !is_conference) {
         return labels.call == call.id;
     }
+    // The times of a call do not say when it has entered its room.
+    if recording.has_all_voices && recording.ended_at.is_some() && !recording.is_streamed {
+        return recording.voices.contains(&call.id);
+    }
     recording.room == call.room
         && (is_conference || labels.identity.is_empty() || labels.identity == call.identity)
         && call

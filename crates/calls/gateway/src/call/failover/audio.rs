@@ -17,6 +17,7 @@ use tandem_wire::internal as wire;
 
 use super::ReinviteOutcome;
 use crate::call::media::CallMedia;
+use crate::call::node::LocalNode;
 use crate::call::{CallContext, SipSession};
 use crate::saved_call::SavedParts;
 use crate::services::Services;
@@ -267,7 +268,7 @@ pub(super) fn advance(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Op
     }
     if check.must_offer && !call.requests.is_inviting() {
         check.must_offer = false;
-        prepare_offer(call, cx);
+        prepare_offer(call, cx.node(), cx.now);
         return None;
     }
     let copies = cx.services.replication.copies();
@@ -279,7 +280,7 @@ pub(super) fn advance(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Op
     };
     match check.audio.poll_step(observe, cx.now)? {
         AudioStep::Offer => {
-            prepare_offer(call, cx);
+            prepare_offer(call, cx.node(), cx.now);
             None
         }
         AudioStep::Report => {
@@ -291,16 +292,16 @@ pub(super) fn advance(call: &mut SipSession<'_>, cx: &mut CallContext<'_>) -> Op
 }
 
 /// Moves the audio to a new port, unless another offer is under way.
-fn prepare_offer(call: &mut SipSession<'_>, cx: &CallContext<'_>) {
+fn prepare_offer(call: &mut SipSession<'_>, node: LocalNode<'_>, now: Instant) {
     let is_free = can_offer(call);
     let Some(check) = &mut call.failover.peer_media.check else {
         return;
     };
     if is_free {
-        let address = call.media.try_new_port(call.peer.flow(), cx.node());
-        check.next_offer = Some((cx.now + PORT_LEAD, address));
+        let address = call.media.try_new_port(call.peer.flow(), node);
+        check.next_offer = Some((now + PORT_LEAD, address));
     } else {
-        check.audio.handle_offer_outcome(cx.now);
+        check.audio.handle_offer_outcome(now);
     }
 }
 

@@ -157,10 +157,13 @@ impl RoomParticipant {
         })
     }
 
-    /// Keeps the pause of the call in step with that of its script's recordings.
+    /// Keeps the pause of the call in step with that of its script's recordings, and tells them its room.
     pub(super) fn share_pause(&mut self, script: &mut CallScript, services: &Services) {
         if !script.shares_pause() || self.id().is_none() {
             return;
+        }
+        if let Self::Local(handle) = self {
+            script.follow_room(&handle.room);
         }
         if let Some(is_paused) = script.poll_pause()
             && is_paused != self.is_recording_paused(services)

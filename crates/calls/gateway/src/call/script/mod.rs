@@ -25,8 +25,8 @@ use std::time::Instant;
 
 use tandem_audio::Sound;
 use tandem_model::{
-    AllowedDestinations, AnchoredClock, Attributes, Digits, ReasonCode, StreamSpec, Timestamp,
-    attribute,
+    AllowedDestinations, AnchoredClock, Attributes, Digits, ReasonCode, RoomName, StreamSpec,
+    Timestamp, attribute,
 };
 use tandem_outbound::ScriptState;
 use tandem_tasks::lock;
@@ -230,6 +230,12 @@ impl CallScript {
     /// Whether the call must be paused for the script's recordings, or may be resumed. `None` if they just follow it.
     pub(super) fn poll_pause(&mut self) -> Option<bool> {
         self.running.as_mut()?.recordings.poll_pause()
+    }
+
+    pub(super) fn follow_room(&self, room: &RoomName) {
+        if let Some(running) = &self.running {
+            running.recordings.follow_room(room);
+        }
     }
 
     /// Passes the pause of the call to the script's recordings, also to the next one.

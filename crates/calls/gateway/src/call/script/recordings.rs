@@ -6,7 +6,7 @@
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, Timestamp};
+use tandem_model::{CallId, CallbackUrl, ReasonCode, Residency, RoomName, Timestamp};
 use tandem_recorder::{Labels, LegRecording, LegRequest, RecordingError, RecordingId};
 use tandem_rooms::RecorderChange;
 use tandem_rtp_io::LegId;
@@ -188,6 +188,12 @@ impl CallRecordings {
             if let Some(transcription) = &mut recording.transcription {
                 transcription.bind_to(residency);
             }
+        }
+    }
+
+    pub(super) fn follow_room(&self, room: &RoomName) {
+        for recording in &self.running {
+            recording.leg.follow_room(room);
         }
     }
 
