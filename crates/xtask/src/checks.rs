@@ -100,6 +100,7 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "crates/cli/src/commands/doctor/",
         ],
     ),
+    ("recordings", &["tests/recordings/", "tests/kit/"]),
     ("regions", &["tests/regions/", "tests/kit/"]),
     ("releases", &["tests/releases/", "tests/kit/"]),
     (
@@ -394,7 +395,16 @@ fn run_short_suites(report: &Report) {
             "sbc",
         ]
         .map(suite_of_copy),
-        &["releases", "names", "bots", "sipp", "tutorials", "phones"].map(suite_of_copy),
+        &[
+            "releases",
+            "recordings",
+            "names",
+            "bots",
+            "sipp",
+            "tutorials",
+            "phones",
+        ]
+        .map(suite_of_copy),
         &[suite("packages").at_low_priority()],
     ]);
 }
