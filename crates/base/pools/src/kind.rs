@@ -94,7 +94,7 @@ kinds! {
         "BYEs without a response yet", "None", "16,384 for each SIP thread", "The BYE is sent, but a challenge is not answered";
         "Ids of placed calls, for repeated requests", "None", "65,536", "The oldest are forgotten before their 10 minutes";
         "Rejected calls with a log line and webhooks", "A known source within a project; all unknown sources together", "10 a second for each owner", "The call is not reported";
-        "SIP traces of calls in memory", "The project", "16 MiB by default", "The oldest of the larger projects are dropped";
+        "SIP traces of calls in memory", "The project", "32 MiB by default", "The oldest of the larger projects are dropped";
         "Ended calls in memory", "None", "10,000 by default", "The oldest are read from the database";
         "Records of rejected calls that wait for the disk", "The project", "2,000", "The record is not stored";
         "Traces that wait for the disk", "The project", "2,000; 150 traces and 200 KiB a second for each customer", "The call is stored without its trace";
