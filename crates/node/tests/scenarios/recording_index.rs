@@ -221,15 +221,17 @@ fn restored_recordings_are_read_deleted_and_expire() {
     drop(node);
 
     let node = serve(&store.section("calls"));
+    until("the node repeats the deletion", || {
+        (store.count() == 1).then_some(())
+    });
     // Entries that were on the disk before the database, as after an upgrade, get into it too.
     until("the next backup has the recordings", || {
         let taken = tandem(dir, node.http, "backup next --json").stdout;
         let taken: Value = serde_json::from_slice(&taken).ok()?;
-        (taken["recordings"] == 2).then_some(())
+        (taken["recordings"] == 1).then_some(())
     });
-    expect_wav(node.http, &ids[0]);
-    assert_eq!(node.post(delete, &first).0, 200);
-    assert_eq!(store.count(), 1);
+    expect_wav(node.http, &ids[1]);
+    assert_eq!(node.post(delete, &first).0, 404);
     drop(node);
 
     let node = serve(&format!(
