@@ -100,6 +100,15 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "crates/cli/src/commands/doctor/",
         ],
     ),
+    (
+        "project-history",
+        &[
+            "tests/projects/history",
+            "tests/kit/",
+            "crates/api/api-admin/src/history/",
+            "crates/api/api-admin/src/objects/",
+        ],
+    ),
     ("recordings", &["tests/recordings/", "tests/kit/"]),
     ("regions", &["tests/regions/", "tests/kit/"]),
     ("releases", &["tests/releases/", "tests/kit/"]),
@@ -398,6 +407,7 @@ fn run_short_suites(report: &Report) {
         &[
             "releases",
             "recordings",
+            "project-history",
             "names",
             "bots",
             "sipp",

@@ -123,6 +123,11 @@ const GROUPS: &[Group] = &[
                 "Nodes follow host names that come late, change or lead astray",
             ),
             Task::script(
+                "test project-history",
+                "tests/projects/history",
+                "Projects are undone, exported and applied, and a number moves between two of them during calls",
+            ),
+            Task::script(
                 "test recordings",
                 "tests/recordings/run",
                 "Recordings and their pauses outlive restarts and moves, and a silent SIPREC recorder is noticed",
@@ -346,6 +351,11 @@ const GROUPS: &[Group] = &[
                 "long balancer",
                 "tests/regions/balancer",
                 "An agent behind HAProxy while hosts lose power; needs root or sudo",
+            ),
+            Task::script(
+                "long grpc-clients",
+                "tests/regions/grpc-clients",
+                "Clients in Go and Python write and watch while each region is cut off in turn; needs root or sudo",
             ),
             Task::script(
                 "long nemesis",

@@ -20,6 +20,9 @@ pub(crate) fn change(vault: &Vault, revision: Revision, envelope: &Envelope) -> 
     let writer = Writer { vault, shows };
     let events = envelope.events.iter().map(|event| wire::ChangeEvent {
         kind: Some(kind(&writer, event)),
+        in_project: Some(event.located(envelope.actor.project).0)
+            .filter(|project| *project != envelope.actor.project)
+            .map(|project| project.to_string()),
     });
     wire::Change {
         revision: revision.0,
@@ -64,6 +67,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::AccountUpdated(one) => Kind::AccountUpdated(writer.account(one)),
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::TokensRevoked(event) => Kind::TokensRevoked(tokens_revoked(event)),
+        Event::InProject(_, local) => kind(writer, local),
         Event::Project(event) => Kind::Project(project_change(event)),
         Event::HistoryCompacted(event) => Kind::HistoryCompacted(history_compacted(event.cut)),
         Event::Audited(entry) => Kind::Audited(audit_entry(entry)),

@@ -29,6 +29,7 @@ mod records;
 mod regions;
 mod resolver;
 mod route_sets;
+mod transactions;
 mod trunk_health;
 mod trust_to_wire;
 mod usage;

@@ -161,6 +161,7 @@ method_table! {
         "ListUsage" => usage.list_usage, AnyNode Reads;
         "CreateProject" => projects.create_project, Leader ChangesCatalog;
         "UpdateProject" => projects.update_project, Leader ChangesCatalog;
+        "UpdateProjectNumbers" => projects.update_project_numbers, Leader ChangesCatalog;
         "GetProject" => projects.get_project, AnyNode Reads;
         "ListProjects" => projects.list_projects, AnyNode Reads;
         "RequireReservations" => projects.require_reservations, Leader ChangesCatalog;

@@ -18,6 +18,17 @@ pub struct Project {
 }
 
 impl Project {
+    /// A copy with other settings.
+    #[must_use]
+    pub fn with_spec(&self, spec: ProjectSpec) -> Self {
+        Self {
+            id: self.id,
+            stamps: self.stamps,
+            first_key: self.first_key.clone(),
+            spec,
+        }
+    }
+
     /// The domain for its phones: the one that the operator has set, or else its id.
     #[must_use]
     pub fn sip_domain(&self) -> String {
@@ -47,6 +58,23 @@ pub struct ProjectSpec {
     pub residency: Residency,
     /// Its share of the cluster.
     pub limits: ProjectLimits,
+}
+
+impl ProjectSpec {
+    /// A copy with other numbers. It does not copy the present ones, which may be many.
+    #[must_use]
+    pub fn with_numbers(&self, numbers: Vec<PhoneNumber>) -> Self {
+        Self {
+            name: self.name.clone(),
+            state: self.state,
+            domain: self.domain.clone(),
+            numbers,
+            carriers: self.carriers.clone(),
+            own_trunks: self.own_trunks,
+            residency: self.residency.clone(),
+            limits: self.limits,
+        }
+    }
 }
 
 /// Whether a project may use trunks of its own, beside those that the operator has lent to it.

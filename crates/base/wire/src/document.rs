@@ -90,8 +90,15 @@ impl Section {
         id: Some("sip_account_id"),
         options: None,
     };
+    /// The operator's customers.
+    pub const PROJECTS: Self = Self {
+        list: "projects",
+        kind: "project",
+        id: Some("id"),
+        options: None,
+    };
     /// All sections, in the order of an export.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::INBOUND_TRUNKS,
         Self::OUTBOUND_TRUNKS,
         Self::ROUTE_SETS,
@@ -99,6 +106,7 @@ impl Section {
         Self::COUNTRY_ROUTES,
         Self::WEBHOOKS,
         Self::ACCOUNTS,
+        Self::PROJECTS,
     ];
 
     /// The section that lists objects of this kind.
@@ -112,6 +120,7 @@ impl Section {
             Kind::CountryRoute(_) => Self::COUNTRY_ROUTES,
             Kind::Webhook(_) => Self::WEBHOOKS,
             Kind::Account(_) => Self::ACCOUNTS,
+            Kind::Project(_) => Self::PROJECTS,
         }
     }
 }

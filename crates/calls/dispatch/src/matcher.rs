@@ -47,8 +47,8 @@ pub struct Matcher {
     revision: Revision,
     hasher: Arc<Hasher>,
     trunks: Trie<Arc<TrunkFilter>>,
-    /// The entries of trunks, by called number and caller. The catalog refuses a second trunk for the same pair of
-    /// numbers.
+    /// The entries of trunks, by called number and caller. Trunks with the same pair of numbers admit different
+    /// sources.
     trunk_index: TrunkIndex,
     trunk_shapes: Shapes,
     /// These entries cache no rules.
@@ -157,6 +157,7 @@ impl Matcher {
                 | Event::TokensRevoked(_)
                 | Event::HistoryCompacted(_)
                 | Event::Project(_)
+                | Event::InProject(..)
                 | Event::ApiKey(_)
                 | Event::PolicyTestsSet(_)
                 | Event::WebhookKeySet(_) => {}
@@ -279,24 +280,28 @@ impl Matcher {
         let mut is_source_refused = false;
         let mut is_caller_refused = false;
         for key in self.trunk_keys(call, called) {
-            let Some(trunk) = self.trunk_index.get(key, &self.trunks) else {
-                continue;
-            };
-            let outcome = match (trunk.rejection(caller), chosen) {
-                (Some(outcome), _) => outcome,
-                (None, None) => Outcome::Chosen,
-                (None, Some(_)) => Outcome::Outranked,
-            };
-            if R::IS_RECORDING {
-                recorder.trunk(&trunk.trunk().id, outcome);
+            let mut has_trunk = false;
+            let mut is_source_known = false;
+            for trunk in self.trunk_index.get(key, &self.trunks) {
+                let outcome = match (trunk.rejection(caller), chosen) {
+                    (Some(outcome), _) => outcome,
+                    (None, None) => Outcome::Chosen,
+                    (None, Some(_)) => Outcome::Outranked,
+                };
+                if R::IS_RECORDING {
+                    recorder.trunk(&trunk.trunk().id, outcome);
+                }
+                has_trunk = true;
+                is_source_known |= outcome != Outcome::SourceNotAllowed;
+                is_caller_refused |= outcome == Outcome::CallerNotAllowed;
+                chosen = chosen.or((outcome == Outcome::Chosen).then_some(trunk));
+                // Only an explanation needs the trunks that are outranked.
+                if chosen.is_some() && !R::IS_RECORDING {
+                    return Ok(chosen);
+                }
             }
-            is_source_refused |= outcome == Outcome::SourceNotAllowed;
-            is_caller_refused |= outcome == Outcome::CallerNotAllowed;
-            chosen = chosen.or((outcome == Outcome::Chosen).then_some(trunk));
-            // Only an explanation needs the trunks that are outranked.
-            if chosen.is_some() && !R::IS_RECORDING {
-                return Ok(chosen);
-            }
+            // If the trunk of this source bars the caller, the trunks of other sources do not change the reason.
+            is_source_refused |= has_trunk && !is_source_known;
         }
         if chosen.is_none() && is_source_refused {
             return Err(Refusal::SourceNotAllowed);
@@ -454,9 +459,8 @@ impl Matcher {
         for numbers in self.hasher.pairs(&served) {
             if is_added {
                 self.put_entry(trunk_filter, numbers);
-            } else if self.has_entry(trunk_filter, numbers) {
-                // Only the trunk's own entry is removed: two trunks may swap their numbers in one envelope.
-                self.trunk_index.remove(numbers.own_key());
+            } else {
+                self.trunk_index.remove(numbers.own_key(), trunk_filter.key);
             }
             self.trunk_shapes.update_count(numbers.shape(), is_added);
         }
@@ -503,17 +507,11 @@ impl Matcher {
             };
             let caching = trunk_filter.entries_caching(changed);
             for numbers in self.hasher.pairs(caching.as_slice()) {
-                if self.has_entry(&trunk_filter, numbers) {
+                if self.trunk_index.has(numbers.own_key(), trunk_filter.key) {
                     self.put_entry(&trunk_filter, numbers);
                 }
             }
         }
-    }
-
-    /// Whether the index has this trunk for these numbers.
-    fn has_entry(&self, trunk_filter: &TrunkFilter, numbers: Numbers) -> bool {
-        let entry = self.trunk_index.get(numbers.own_key(), &self.trunks);
-        entry.is_some_and(|entry| entry.trunk_key() == trunk_filter.key)
     }
 
     /// Inserts or rebuilds the trunk's entry for one pair of numbers, with the rules that it can cache.

@@ -25,6 +25,8 @@ pub struct Recipient {
     pub numbers: CallNumbers<'static>,
     /// Whether only credentials can tell `project` from another one. The call must then be challenged, and not be recorded.
     pub is_provisional: bool,
+    /// The project's matcher at the same revision. At a later one, the number may have moved to another project.
+    pub matcher: Arc<Matcher>,
 }
 
 /// The routing of all projects at one revision. Cloning it is cheap.
@@ -149,6 +151,7 @@ impl ClusterRouting {
             project,
             numbers: self.read_numbers(project, invite).into_owned(),
             is_provisional,
+            matcher: self.matcher_of(project),
         }
     }
 

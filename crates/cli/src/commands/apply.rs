@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use serde_json::json;
-use tandem_wire::admin::{ApplyRequest, ApplyResponse};
+use tandem_wire::admin::{ApplyRequest, ApplyResponse, ResolveNameRequest};
 
 use crate::CliError;
 use crate::args::Common;
@@ -34,7 +34,7 @@ pub struct ApplyArgs {
     /// Exit with 3 unless the cluster is at this revision; "any" never does [default: the revision at the start]
     #[arg(long, value_name = "REVISION", value_parser = expectation)]
     expect: Option<Expectation>,
-    /// Also delete the objects that the files do not have; needs --yes or --max-deletions
+    /// Also delete the objects that the files do not have, but no project; needs --yes or --max-deletions
     #[arg(long)]
     prune: bool,
     /// Confirm the deletions of --prune, unless the files have no objects at all
@@ -72,7 +72,7 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), CliError>
     let expected = expected_revision(args, &client);
     let loaded = files::load(&args.files)?;
     // No objects at all are more likely the output of a failed generator than a wish to delete everything.
-    let confirmed = (args.yes && loaded.len() > 0).then_some(u32::MAX);
+    let confirmed = (args.yes && loaded.has_own_objects()).then_some(u32::MAX);
     let mut request = to_json(&ApplyRequest {
         dry_run: args.dry_run,
         comment: args.comment.clone().unwrap_or_default(),
@@ -83,6 +83,9 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), CliError>
         draft: None,
         required_tests: None,
     });
+    if loaded.needs_upgraded_node() {
+        check_node_is_upgraded(&client)?;
+    }
     loaded.add_draft(&mut request, args.prune);
     let mut tests = TestFiles::default();
     if args.require_tests {
@@ -124,6 +127,18 @@ fn expected_revision(args: &ApplyArgs, client: &Client) -> Result<Option<u64>, C
         }
         Some(Expectation::Any) | None => Ok(None),
     }
+}
+
+/// Release 0.4.0 drops unknown fields silently, and is the last one without `ResolveName`. Other errors are left to `Apply`.
+fn check_node_is_upgraded(client: &Client) -> Result<(), CliError> {
+    let answer = client.call(&methods::RESOLVE_NAME, &ResolveNameRequest::default());
+    if matches!(answer, Err(ClientError::Refused { code, .. }) if code == "bad_route") {
+        return Err(CliError::new(
+            "this node's release cannot apply project, project_numbers or delete",
+            "upgrade the nodes first",
+        ));
+    }
+    Ok(())
 }
 
 fn explained(error: ClientError, loaded: &Loaded) -> CliError {

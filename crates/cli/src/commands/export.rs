@@ -37,9 +37,11 @@ pub(crate) struct ExportTarget {
 
 pub(crate) fn run(args: &ExportArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = Client::new(&args.common.connection)?;
-    let response = Progress::during("exporting", || {
-        client.call(&methods::EXPORT, &ExportRequest::default())
-    })?;
+    let request = ExportRequest {
+        include_projects: true,
+        ..ExportRequest::default()
+    };
+    let response = Progress::during("exporting", || client.call(&methods::EXPORT, &request))?;
     args.target
         .write(files::document(&response.objects), &args.common.output, out)
 }

@@ -7,7 +7,7 @@ use tandem_wire::admin::{ListNumbersRequest, NumberRouting, NumberRule};
 
 use super::call_path::{self, Branch};
 use crate::names::{NameOrId, Named};
-use crate::output::table::{Cell, Column};
+use crate::output::table::{Cell, Column, Table};
 use crate::view::View;
 use crate::{CliError, pages};
 
@@ -18,6 +18,7 @@ const COLUMNS: &[Column<Row>] = &[
     ("RULE", |row| Cell::text(&row.rule)),
     ("DESTINATION", |row| Cell::text(&row.destination)),
 ];
+const PROJECT: Column<Row> = ("PROJECT", |row| Cell::text(&row.project));
 
 /// Commands for phone numbers.
 #[derive(Debug, Subcommand)]
@@ -31,6 +32,9 @@ pub enum NumberCommand {
         /// Only the numbers of this inbound trunk
         #[arg(long, value_name = "NAME|ID")]
         trunk: Option<NameOrId>,
+        /// List the numbers of all projects; only for keys that act in all projects
+        #[arg(long)]
+        all_projects: bool,
         #[command(flatten)]
         view: View,
     },
@@ -38,6 +42,7 @@ pub enum NumberCommand {
 
 /// One way that the calls to a number can take.
 struct Row {
+    project: String,
     number: String,
     trunk: String,
     calls: String,
@@ -49,6 +54,7 @@ pub(crate) fn run(command: NumberCommand, out: &mut dyn Write) -> Result<(), Cli
     let NumberCommand::List {
         search,
         trunk,
+        all_projects,
         view,
     } = command;
     let connection = &view.common.connection;
@@ -58,6 +64,7 @@ pub(crate) fn run(command: NumberCommand, out: &mut dyn Write) -> Result<(), Cli
             .map(|trunk| Named::INBOUND_TRUNK.id(connection, &trunk))
             .transpose()?
             .unwrap_or_default(),
+        all_projects,
         ..ListNumbersRequest::default()
     };
     view.show_with(
@@ -65,7 +72,9 @@ pub(crate) fn run(command: NumberCommand, out: &mut dyn Write) -> Result<(), Cli
         out,
         |output, list| {
             let rows: Vec<_> = list.items.iter().flat_map(rows).collect();
-            output.table(COLUMNS, &[], &rows)
+            Table::new(output.format(), COLUMNS, &[])
+                .with_column(all_projects.then_some(PROJECT))
+                .render(&rows)
         },
     )
 }
@@ -74,8 +83,9 @@ fn rows(item: &NumberRouting) -> Vec<Row> {
     let has_conditions = item.rules.iter().any(|rule| !rule.condition.is_empty());
     let remaining = if has_conditions { "all others" } else { "all" };
     let row = |calls: &str, rule: &str, destination: String| Row {
+        project: item.project.clone().unwrap_or_default(),
         number: item.number.clone(),
-        trunk: first_set(&[&item.trunk_name, &item.trunk_id]),
+        trunk: trunk_of(item),
         calls: first_set(&[calls, remaining]),
         rule: first_set(&[rule]),
         destination,
@@ -102,6 +112,16 @@ fn rows(item: &NumberRouting) -> Vec<Row> {
     rows
 }
 
+/// The trunk, with the sources that tell it from the other trunks of the number.
+fn trunk_of(item: &NumberRouting) -> String {
+    let name = first_set(&[&item.trunk_name, &item.trunk_id]);
+    match &item.sources[..] {
+        [] => name,
+        [source] => format!("{name} (from {source})"),
+        [source, ..] => format!("{name} (from {source}, …)"),
+    }
+}
+
 /// The tree under a rule. Its rows leave out the number and the trunk, so that those of the rules stand out.
 fn link_rows(rule: &NumberRule) -> impl Iterator<Item = Row> {
     let more = rule.has_more_links.then(|| Branch {
@@ -113,6 +133,7 @@ fn link_rows(rule: &NumberRule) -> impl Iterator<Item = Row> {
         .into_iter()
         .chain(more)
         .map(|branch| Row {
+            project: String::new(),
             number: String::new(),
             trunk: String::new(),
             calls: branch.calls,

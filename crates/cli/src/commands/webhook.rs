@@ -196,7 +196,7 @@ fn create(
     let request = ApplyRequest {
         draft: Some(Draft {
             objects: vec![object],
-            prune: false,
+            ..Draft::default()
         }),
         ..ApplyRequest::default()
     };

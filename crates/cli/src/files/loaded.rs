@@ -1,22 +1,33 @@
 //! The objects of some files, and the line that each one comes from.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use tandem_wire::admin::Problem;
 use tandem_wire::document::Section;
 
-use super::{conform, find, is_test, message};
+use super::{conform, find, is_test, message, take};
 use crate::CliError;
 use crate::client::ClientError;
 use crate::error::FileError;
 use crate::input::document::Document;
 use crate::input::pointer::{child, field_pointer, snake};
-use crate::input::references;
+use crate::input::schema::Violation;
+use crate::input::{references, schema};
 use crate::suggest::suggest;
 
 /// The most mistakes in a report. In generated files, one cause can have thousands.
 const MAX_MISTAKES: usize = 50;
+
+/// The field of an object's message that files call `project`.
+const IN_PROJECT: &str = "in_project";
+
+/// The sections that have no objects. Each is a field of a draft, with this message.
+const INSTRUCTIONS: [(&str, &str); 2] = [
+    ("delete", "tandem.admin.v1.Deletion"),
+    ("project_numbers", "tandem.admin.v1.ProjectNumbers"),
+];
 
 /// The objects of some files, with their secrets filled in.
 #[derive(Default)]
@@ -27,6 +38,8 @@ pub(crate) struct Loaded {
     objects: Vec<Value>,
     /// The document and the JSON pointer of each object.
     places: Vec<(usize, String)>,
+    /// By the name of their section; see [`INSTRUCTIONS`].
+    instructions: BTreeMap<&'static str, Vec<Value>>,
 }
 
 /// Reads files, folders, and standard input for `-`. Policy tests are skipped.
@@ -62,9 +75,31 @@ impl Loaded {
         self.objects.len()
     }
 
+    /// Whether the files have an object of the request's own project.
+    pub(crate) fn has_own_objects(&self) -> bool {
+        self.objects.iter().any(|object| {
+            object
+                .get(IN_PROJECT)
+                .or(object.get(Section::PROJECTS.kind))
+                .is_none()
+        })
+    }
+
+    /// Whether a node of release 0.4.0 would drop a part of the files, or apply it to the wrong project.
+    pub(crate) fn needs_upgraded_node(&self) -> bool {
+        !self.instructions.is_empty()
+            || self
+                .objects
+                .iter()
+                .any(|object| object.get(IN_PROJECT).is_some())
+    }
+
     /// Sets the field `draft` in the JSON of a request.
     pub(crate) fn add_draft(&self, request: &mut Value, prune: bool) {
         request["draft"] = json!({"objects": self.objects, "prune": prune});
+        for (field, list) in &self.instructions {
+            request["draft"][*field] = json!(list);
+        }
     }
 
     /// Gives a node's complaints about the draft their files and lines. Other errors stay as they are.
@@ -104,8 +139,9 @@ impl Loaded {
     }
 
     fn add(&mut self, mut document: Document, folder: &Path) -> Vec<FileError> {
-        let known = Section::ALL.map(|section| section.list);
-        let remedy = format!("list the objects below {}", known.join(", "));
+        let sections = Section::ALL.map(|section| section.list);
+        let remedy = format!("list the objects below {}", sections.join(", "));
+        let known = [&sections[..], &INSTRUCTIONS.map(|(name, _)| name)].concat();
         let Value::Object(lists) = document.value.take() else {
             return vec![document.mistake("", "the file has no sections", remedy)];
         };
@@ -113,22 +149,18 @@ impl Loaded {
         // As in Compose files, keys with `x-` hold YAML anchors.
         for (key, list) in lists.into_iter().filter(|(key, _)| !key.starts_with("x-")) {
             let pointer = child("", &key);
-            let section = Section::ALL
-                .into_iter()
-                .find(|section| section.list == snake(&key));
+            let name = snake(&key);
+            let section = known.iter().find(|known| **known == name);
             match (section, list) {
-                (Some(section), Value::Array(objects)) => {
-                    for (index, mut fields) in objects.into_iter().enumerate() {
+                (Some(section), Value::Array(items)) => {
+                    for (index, fields) in items.into_iter().enumerate() {
                         let pointer = format!("{pointer}/{index}");
-                        let mut violations = conform(section, &mut fields, &pointer);
-                        violations.extend(references::resolve(&mut fields, &pointer, folder));
+                        let violations = self.add_item(section, fields, pointer, folder);
                         let located = violations.into_iter();
                         mistakes
                             .extend(located.map(|one| {
                                 document.mistake(&one.pointer, one.problem, one.remedy)
                             }));
-                        self.objects.push(message(section, fields));
-                        self.places.push((self.documents.len(), pointer));
                     }
                 }
                 // YAML reads a section without items as null.
@@ -153,6 +185,63 @@ impl Loaded {
         mistakes.sort_by_key(|mistake| mistake.line);
         mistakes
     }
+
+    fn add_item(
+        &mut self,
+        list: &str,
+        mut fields: Value,
+        pointer: String,
+        folder: &Path,
+    ) -> Vec<Violation> {
+        let mut violations = Vec::new();
+        if let Some((name, message)) = INSTRUCTIONS.into_iter().find(|(name, _)| *name == list) {
+            violations.extend(schema::conform(&mut fields, &pointer, message));
+            violations.extend(references::resolve(&mut fields, &pointer, folder));
+            self.instructions.entry(name).or_default().push(fields);
+        } else if let Some(section) = Section::ALL
+            .into_iter()
+            .find(|section| section.list == list)
+        {
+            let mut project = take_project(section, &mut fields, &pointer, &mut violations);
+            violations.extend(conform(section, &mut fields, &pointer));
+            violations.extend(references::resolve(&mut fields, &pointer, folder));
+            violations.extend(references::resolve(&mut project, &pointer, folder));
+            let mut object = message(section, fields);
+            if let Some(project) = take(&mut project, "project") {
+                object[IN_PROJECT] = project;
+            }
+            self.objects.push(object);
+            self.places.push((self.documents.len(), pointer));
+        }
+        violations
+    }
+}
+
+/// Moves the field `project` of an object into a mapping of its own, and checks it.
+fn take_project(
+    section: Section,
+    fields: &mut Value,
+    pointer: &str,
+    violations: &mut Vec<Violation>,
+) -> Value {
+    if section == Section::PROJECTS || fields.get("project").is_none() {
+        return Value::Null;
+    }
+    let mut project = json!({"project": take(fields, "project")});
+    violations.extend(schema::conform(
+        &mut project,
+        pointer,
+        "tandem.admin.v1.Deletion",
+    ));
+    // An unset variable of a template must not put a customer's object into the operator's project.
+    if project["project"].as_str().is_none_or(str::is_empty) {
+        violations.push(Violation {
+            pointer: child(pointer, "project"),
+            problem: "the project is empty".to_owned(),
+            remedy: "write its name or id, or remove the field".to_owned(),
+        });
+    }
+    project
 }
 
 /// A node's texts end with a colon and the remedy.

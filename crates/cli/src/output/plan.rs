@@ -21,6 +21,9 @@ pub(crate) fn render(changes: &[ObjectChange]) -> String {
         if !change.name.is_empty() {
             title += &format!(" {:?}", change.name);
         }
+        if let Some(project) = &change.in_project {
+            title += &format!(" in the project {}", project.escape_debug());
+        }
         text += &format!("{} {}\n", sign(&change.action), Style::Bold.paint(title));
         let width = change.fields.iter().map(|field| field.path.len()).max();
         for field in &change.fields {

@@ -4,8 +4,8 @@
 //! apply it to the maps and to their indexes.
 //!
 //! Indexes lead to objects from phone numbers, from names and references, and from claims. A *claim* is one combination
-//! of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule matches. Two trunks, or two rules,
-//! conflict if they share a claim.
+//! of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule matches. Two rules conflict if
+//! they share a claim, and two trunks if they also share a source.
 
 pub(crate) mod cluster;
 mod lending;
@@ -473,16 +473,9 @@ impl ProjectCatalog {
         international_prefix(options.and_then(|options| options.as_deref()))
     }
 
-    /// Finds the first claim of `scope` that a trunk other than `own_id` also has, and passes the claim and that trunk
-    /// to `report`.
-    pub(crate) fn trunk_conflict<R>(
-        &self,
-        scope: Scope<'_>,
-        own_id: Option<&TrunkId>,
-        report: impl Fn(Claim<'_>, &InboundTrunk) -> R,
-    ) -> Option<R> {
-        self.trunk_claims
-            .conflict(&self.inbound_trunks, scope, own_id, report)
+    /// The own inbound trunks that have a claim, or one with the same hash.
+    pub(crate) fn trunks_claiming(&self, claim: Claim<'_>) -> impl Iterator<Item = &TrunkId> {
+        self.trunk_claims.candidates(claim)
     }
 
     /// The first rule other than `own_id` that has a claim of `scope`.
@@ -503,7 +496,13 @@ impl ProjectCatalog {
         match next {
             Object::InboundTrunk(next) => {
                 let stored = self.inbound_trunks.get(&next.id);
-                self.trunk_claims.release(&next.id, stored, Some(next));
+                let sources = &next.spec.allowed_addresses;
+                // Another trunk may take over the former addresses, for any of the numbers.
+                if stored.is_some_and(|stored| stored.spec.allowed_addresses != *sources) {
+                    self.fold(&Event::InboundTrunkDeleted(next.id.clone()));
+                } else {
+                    self.trunk_claims.release(&next.id, stored, Some(next));
+                }
             }
             Object::DispatchRule(next) => {
                 let stored = self.dispatch_rules.get(&next.id);
@@ -562,6 +561,7 @@ impl ProjectCatalog {
             Event::WebhookKeySet(key) => self.webhook_key = Some(Arc::clone(key)),
             Event::PolicyTestsSet(tests) => self.policy_tests = Arc::clone(tests),
             Event::Project(_)
+            | Event::InProject(..)
             | Event::Trust(_)
             | Event::Joining(_)
             | Event::Audited(_)

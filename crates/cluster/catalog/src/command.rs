@@ -10,16 +10,16 @@ use std::collections::BTreeMap;
 use tandem_model::{
     AccountId, AccountSpec, AllowedAddress, CallerPattern, CountryCode, CountryRouteSpec,
     Destination, DispatchRuleId, DispatchRuleSpec, Headers, InboundTrunkSpec, IncludeHeaders,
-    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, Region, RouteSetSpec,
-    RuleDirection, RuleKind, Sealed, SealedPin, SealedUrls, SipTransport, Timestamp, TrunkId,
-    TrunkOptionsUpdate, WebhookId, WebhookKey, WebhookSpec,
+    MediaConfig, MediaEncryption, OutboundTrunkSpec, PhoneNumber, PolicyTest, ProjectId, Region,
+    RouteSetSpec, RuleDirection, RuleKind, Sealed, SealedPin, SealedUrls, SipTransport, Timestamp,
+    TrunkId, TrunkOptionsUpdate, WebhookId, WebhookKey, WebhookSpec,
 };
 
 use crate::joining::JoinCommand;
 use crate::trust::TrustCommand;
 use crate::vault::VaultCommand;
 use crate::{AccountUpdate, AuditEntry, Draft, KeyCommand, ListChange, Rollback};
-use crate::{Compaction, ProjectCommand, TokenRevocation};
+use crate::{Compaction, ProjectCommand, ProjectEdit, TokenRevocation};
 
 /// A requested change, which [`crate::decide`] may refuse.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -105,6 +105,31 @@ pub enum Command {
     CompactHistory(Box<Compaction>),
     /// Several commands in order: all are accepted, or none.
     All(Vec<Command>),
+    /// Changes several projects in one revision.
+    Transaction(Box<Transaction>),
+}
+
+/// A change of the default project's objects, of projects, and of their objects. Only the final state must be free of
+/// conflicts between projects, so a number can move from one to another.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Transaction {
+    /// The command in the default project.
+    pub own: Command,
+    /// The changes of projects' settings, which may lend the trunks that `own` creates.
+    pub projects: BTreeMap<ProjectId, ProjectEdit>,
+    /// A draft or a rollback for other projects. It is decided with the project's new settings.
+    pub parts: BTreeMap<ProjectId, Command>,
+}
+
+impl Transaction {
+    /// Only [`Self::own`] if there is nothing else. Any project may then submit the command.
+    #[must_use]
+    pub fn into_command(self) -> Command {
+        if self.projects.is_empty() && self.parts.is_empty() {
+            return self.own;
+        }
+        Command::Transaction(Box::new(self))
+    }
 }
 
 /// A partial change of an inbound trunk; `None` keeps the field.

@@ -18,6 +18,7 @@ mod route;
 mod route_set;
 mod routing;
 mod rule;
+mod transaction;
 mod vault;
 mod webhook;
 
@@ -28,8 +29,11 @@ use crate::route_graph::check_deletions;
 use crate::trust::{TrustEvent, TrustState};
 use crate::validate::check_attributes;
 use crate::{
-    Actor, ClusterCatalog, Command, Envelope, Event, ProjectCatalog, Refusal, plan, rule_graph,
+    Actor, ClusterCatalog, Command, Draft, Envelope, Event, ProjectCatalog, Refusal, Transaction,
+    plan, rule_graph,
 };
+
+pub use self::inbound::shares_numbers;
 
 /// Inputs of a decision besides the catalog and the command.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -59,11 +63,13 @@ pub fn decide(
 ) -> Result<Envelope, Refusal> {
     let own = cluster.view_or_closed(facts.actor.project);
     check_expected(&own, facts.expected_revision)?;
-    let mut events = events_of_command(cluster, command, &facts)?;
-    rule_graph::update_and_check(&own, &mut events, facts.recorded_at)?;
-    own.check_limits(&events)?;
-    project::check_events(cluster, &own, &events)?;
-    own_trunks::guard(&own, &mut events)?;
+    let events = if let Command::Transaction(transaction) = command {
+        transaction_events(cluster, transaction, &facts)?
+    } else {
+        let events = local_events(cluster, &own, command, &facts)?;
+        project::check_claims(cluster, &own, &events)?;
+        events
+    };
     Ok(Envelope {
         event_id: facts.event_id,
         actor: facts.actor,
@@ -74,6 +80,37 @@ pub fn decide(
     })
 }
 
+/// The events of a command in the catalog `own`, with all checks but those of [`project::check_claims`].
+fn local_events(
+    cluster: &ClusterCatalog,
+    own: &ProjectCatalog,
+    command: &Command,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    let mut events = events_of_command(cluster, command, facts)?;
+    rule_graph::update_and_check(own, &mut events, facts.recorded_at)?;
+    own.check_limits(&events)?;
+    project::check_events(cluster, own, &events)?;
+    own_trunks::guard(own, &mut events)?;
+    Ok(events)
+}
+
+fn transaction_events(
+    cluster: &ClusterCatalog,
+    transaction: &Transaction,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    transaction::events(
+        cluster,
+        transaction,
+        facts,
+        |cluster, own, command, facts| {
+            check_expected(own, facts.expected_revision)?;
+            local_events(cluster, own, command, facts)
+        },
+    )
+}
+
 /// Repeats the checks of [`decide`] that depend on other projects, for an envelope that was decided on an earlier
 /// catalog. The envelope's own project must not have changed since.
 ///
@@ -81,7 +118,8 @@ pub fn decide(
 /// [`Refusal`], for example if another project has taken a number or an id meanwhile.
 pub fn check_across_projects(cluster: &ClusterCatalog, envelope: &Envelope) -> Result<(), Refusal> {
     let own = cluster.view_or_closed(envelope.actor.project);
-    project::check_events(cluster, &own, &envelope.events)
+    project::check_events(cluster, &own, &envelope.events)?;
+    project::check_claims(cluster, &own, &envelope.events)
 }
 
 /// Checks that no setting has changed since the `expected` revision. [Bookkeeping](Envelope::is_bookkeeping) does not count.
@@ -238,10 +276,21 @@ fn events_of(
         }
         Command::ApiKey(command) => api_key::decide(cluster.api_keys(), catalog, command, facts),
         Command::Project(command) => project::decide(cluster, command, facts),
-        Command::Apply(draft) => plan::events(catalog, draft, recorded_at),
+        Command::Apply(draft) => apply(catalog, draft, recorded_at),
+        Command::Transaction(transaction) => transaction_events(cluster, transaction, facts),
         Command::Rollback(rollback) => Ok(rollback.plan(catalog, recorded_at)?.events),
         Command::All(_) => events_of_command(cluster, command, facts),
     }
+}
+
+fn apply(catalog: &ProjectCatalog, draft: &Draft, now: Timestamp) -> Result<Vec<Event>, Refusal> {
+    let plan = plan::checked(catalog, draft, now)?;
+    for event in &plan.events {
+        if let Event::OutboundTrunkDeleted(id) = event {
+            account::check_trunk_unused(&plan.catalog, id)?;
+        }
+    }
+    Ok(plan.events)
 }
 
 fn delete_trunk(catalog: &ProjectCatalog, id: &TrunkId) -> Result<Vec<Event>, Refusal> {

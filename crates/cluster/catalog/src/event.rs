@@ -3,12 +3,13 @@
 //! An *object* is a trunk, route set, dispatch rule, country route, webhook or account. The other events concern the
 //! cluster as a whole, such as its keys and certificates.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tandem_model::{
     Account, AccountId, CountryRoute, Destination, DispatchRule, DispatchRuleId, EventId,
-    InboundTrunk, OutboundTrunk, PolicyTest, Project, Revision, RouteSet, Timestamp, TrunkId,
-    Webhook, WebhookId, WebhookKey,
+    InboundTrunk, OutboundTrunk, PolicyTest, Project, ProjectId, Revision, RouteSet, Timestamp,
+    TrunkId, Webhook, WebhookId, WebhookKey,
 };
 
 use crate::TokensRevoked;
@@ -80,6 +81,9 @@ pub enum Event {
     Project(ProjectEvent),
     /// The history before a cut was dropped.
     HistoryCompacted(Box<Compaction>),
+    /// An event of a [`Transaction`](crate::Transaction) in another project than the actor's. Methods such as
+    /// [`Self::object`] do not look inside, so that no code takes it for a change of the actor's own objects.
+    InProject(ProjectId, Box<Self>),
 }
 
 /// The object that an event creates or changes, in its new state.
@@ -141,6 +145,33 @@ impl Event {
             ObjectId::Webhook(id) => Self::WebhookDeleted(id),
             ObjectId::Account(id) => Self::AccountDeleted(id),
         }
+    }
+
+    /// The project that the event belongs to, and the event as that project sees it.
+    #[must_use]
+    pub fn located(&self, actor: ProjectId) -> (ProjectId, &Self) {
+        let Self::InProject(project, event) = self else {
+            return (actor, self);
+        };
+        (*project, event)
+    }
+
+    /// The event as its own project sees it.
+    #[must_use]
+    pub fn into_local(self) -> Self {
+        let Self::InProject(_, event) = self else {
+            return self;
+        };
+        *event
+    }
+
+    /// The project that the event creates or changes, with its new settings.
+    #[must_use]
+    pub fn project(&self) -> Option<&Arc<Project>> {
+        let Self::Project(ProjectEvent::Set(project)) = self else {
+            return None;
+        };
+        Some(project)
     }
 
     /// The inbound trunk that the event creates or changes.
@@ -286,6 +317,7 @@ impl Event {
             | Self::TokensRevoked(_)
             | Self::HistoryCompacted(_)
             | Self::Project(_)
+            | Self::InProject(..)
             | Self::ApiKey(_)
             | Self::PolicyTestsSet(_)
             | Self::WebhookKeySet(_) => return None,
@@ -313,6 +345,42 @@ pub struct Envelope {
 }
 
 impl Envelope {
+    /// The projects other than the actor's whose objects the envelope changes.
+    #[must_use]
+    pub fn other_projects(&self) -> BTreeSet<ProjectId> {
+        let actor = self.actor.project;
+        self.events
+            .iter()
+            .map(|event| event.located(actor).0)
+            .filter(|project| *project != actor)
+            .collect()
+    }
+
+    /// The envelope as one project may see it: with only its own events. The comment may speak of other projects, so only
+    /// the actor's project gets it.
+    #[must_use]
+    pub fn part(&self, project: ProjectId) -> Self {
+        let actor = self.actor.project;
+        let events = self
+            .events
+            .iter()
+            .map(|event| event.located(actor))
+            .filter(|(owner, _)| *owner == project)
+            .map(|(_, event)| event.clone());
+        let comment = if project == actor { &*self.comment } else { "" };
+        Self {
+            event_id: self.event_id.clone(),
+            actor: Actor {
+                project,
+                ..self.actor.clone()
+            },
+            recorded_at: self.recorded_at,
+            comment: comment.into(),
+            expected_revision: self.expected_revision,
+            events: events.collect(),
+        }
+    }
+
     /// The audit entry, if the envelope has one. It then has no other event.
     #[must_use]
     pub fn audit_entry(&self) -> Option<&AuditEntry> {

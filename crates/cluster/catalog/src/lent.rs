@@ -117,7 +117,8 @@ fn outbound_copy(mut trunk: Arc<OutboundTrunk>, project: &ProjectSpec) -> Arc<Ou
 
 /// The numbers that a call shows if it has none of its own. Without any, not even an emergency call could go out.
 fn caller_ids(reserved: &[PhoneNumber]) -> Vec<PhoneNumber> {
-    let numbers: Vec<_> = reserved.iter().filter_map(first_number).collect();
+    let mut numbers = Vec::with_capacity(reserved.len());
+    numbers.extend(reserved.iter().filter_map(first_number));
     if !numbers.is_empty() {
         return numbers;
     }

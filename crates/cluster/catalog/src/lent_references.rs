@@ -19,9 +19,11 @@ pub(crate) fn check_deletions(cluster: &ClusterCatalog, events: &[Event]) -> Res
     Ok(())
 }
 
-/// Refuses new settings of a project that lack a carrier which the project uses.
+/// Refuses new settings of a project that lack a carrier which the project uses. `operator` is the default project before
+/// the change.
 pub(crate) fn check_withdrawals(
     cluster: &ClusterCatalog,
+    operator: &ProjectCatalog,
     project: ProjectId,
     before: &ProjectSpec,
     after: &ProjectSpec,
@@ -33,9 +35,7 @@ pub(crate) fn check_withdrawals(
     before
         .carriers
         .iter()
-        .filter(|id| {
-            !after.carriers.contains(id) && cluster.default_project().carrier(id).is_some()
-        })
+        .filter(|id| !after.carriers.contains(id) && operator.carrier(id).is_some())
         .try_for_each(|id| check_unused(cluster, project, id, "withdrawn"))
 }
 

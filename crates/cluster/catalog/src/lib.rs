@@ -63,10 +63,12 @@ pub use catalog::targets::{InvalidTarget, rule_targets, twiml_targets};
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
-    RuleSwitches,
+    RuleSwitches, Transaction,
 };
 pub use compaction::{Compaction, Cut};
-pub use decide::{Facts, check_across_projects, check_expected, decide, events_of_command};
+pub use decide::{
+    Facts, check_across_projects, check_expected, decide, events_of_command, shares_numbers,
+};
 pub use delta_chains::DeltaChains;
 pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};
@@ -77,7 +79,7 @@ pub use multimap::Multimap;
 pub use number_set::NumberSet;
 pub use object::{Object, ObjectId, rung_accounts};
 pub use plan::{Plan, Problem, plan};
-pub use project_command::{ProjectCommand, ProjectUpdate};
+pub use project_command::{ProjectCommand, ProjectEdit, ProjectRollback, ProjectUpdate};
 pub use projection::{Difference, Projection};
 pub use refusal::Refusal;
 pub use reseal::{Resealer, Resealing};

@@ -49,6 +49,13 @@ impl LogUsage {
         self.0.insert(project, writes);
     }
 
+    /// Adds an event with which the default project has changed an object of another one.
+    pub fn count_event(&mut self, project: ProjectId, now: Timestamp, bytes: u64) {
+        let mut writes = self.today(project, now);
+        writes.change_bytes += bytes;
+        self.0.insert(project, writes);
+    }
+
     /// The counts for a snapshot, by ascending project.
     pub fn iter(&self) -> impl Iterator<Item = (ProjectId, DailyWrites)> {
         self.0.iter().map(|(project, writes)| (*project, *writes))

@@ -192,21 +192,23 @@ impl Plan {
     }
 }
 
-/// The events of [`crate::Command::Apply`].
-pub(crate) fn events(
+/// The plan of [`crate::Command::Apply`], or its first problem.
+pub(crate) fn checked(
     catalog: &ProjectCatalog,
     draft: &Draft,
     now: Timestamp,
-) -> Result<Vec<Event>, Refusal> {
+) -> Result<Plan, Refusal> {
     if draft.needs_webhook_key(catalog) {
         return Err(Refusal::invalid("key", texts::WEBHOOK_KEY_MISSING));
     }
-    let plan = plan(catalog, draft, now).map_err(|mut problems| problems.swap_remove(0).refusal)?;
+    let mut plan =
+        plan(catalog, draft, now).map_err(|mut problems| problems.swap_remove(0).refusal)?;
     check_deletions(&plan.catalog, &plan.events)?;
     let key = draft.webhook_key.clone();
     let key = key.filter(|_| catalog.webhook_key().is_none());
     let key = key.map(|key| Event::WebhookKeySet(Arc::from(key)));
-    Ok(key.into_iter().chain(plan.events).collect())
+    plan.events.splice(..0, key);
+    Ok(plan)
 }
 
 /// Checks an object against a catalog that has [released](ProjectCatalog::release_for) its former version.

@@ -63,6 +63,8 @@ impl<'a> Resealing<'a> {
             Command::All(commands) => commands
                 .iter_mut()
                 .for_each(|command| self.command(command)),
+            // Each of its parts needs the catalog of its own project.
+            Command::Transaction(transaction) => self.command(&mut transaction.own),
             _ => {}
         }
     }
@@ -150,6 +152,9 @@ impl<'a> Resealing<'a> {
     }
 
     fn event(&self, event: &mut Event) {
+        if let Event::InProject(_, local) = event {
+            return self.event(local);
+        }
         for kind in SecretKind::ALL {
             if let Some(resealed) = self.resealed(event, kind)
                 && let Some(secret) = event.secret_mut(kind)

@@ -215,14 +215,11 @@ impl Decider {
             };
             return batch.add(proposal, Verdict::Unchanged(unchanged));
         }
-        let record = Record::new(envelope);
         // Before the envelope is applied, so that later decisions do not rest on a rejected one.
-        if let Err(reason) = self.check_envelope(&record.bytes) {
-            return proposal.answer(Err(Failure::NotApplied(reason)));
-        }
-        // The record has no deltas yet, so the check above limits the size with whole objects.
-        let envelope = Arc::clone(record.partial());
-        let record = self.record_with_deltas(&record).unwrap_or(record);
+        let (envelope, record) = match self.checked_record(envelope) {
+            Ok(checked) => checked,
+            Err(reason) => return proposal.answer(Err(Failure::NotApplied(reason))),
+        };
         record.apply_resolved(&envelope, &mut self.speculative);
         if let Some(event_id) = proposal.event_id() {
             let pending = Recorded {
@@ -234,18 +231,33 @@ impl Decider {
         batch.add_written(proposal, envelope, record);
     }
 
-    /// `None` if the envelope stays whole.
-    fn record_with_deltas(&self, whole: &Record) -> Option<Record> {
-        if whole.bytes.len() < MIN_DELTA_EVENT_BYTES {
-            return None;
+    /// The envelope and its stored form, if every member can receive and read that.
+    fn checked_record(&self, envelope: Envelope) -> Result<(Arc<Envelope>, Record), NotApplied> {
+        let short = StoredEnvelope::with_project_delta(field_type, &envelope, &self.speculative)
+            .filter(|_| self.are_members_upgraded())
+            .map(Record::from_stored)
+            .filter(|record| record.whole_bytes() <= MAX_ENVELOPE_BYTES);
+        if let Some(record) = short {
+            return Ok((Arc::new(envelope), record));
         }
+        // The record has no deltas yet, so the check limits the size with whole objects.
+        let whole = Record::new(envelope);
+        self.check_envelope(&whole)?;
+        let envelope = Arc::clone(whole.partial());
+        Ok((envelope, self.record_with_deltas(&whole).unwrap_or(whole)))
+    }
+
+    fn are_members_upgraded(&self) -> bool {
         let membership = self.membership();
         let members = membership.nodes().map(|(id, _)| id.node);
-        if !self
-            .context
+        self.context
             .levels
             .are_upgraded(members, self.speculative.joining())
-        {
+    }
+
+    /// `None` if the envelope stays whole.
+    fn record_with_deltas(&self, whole: &Record) -> Option<Record> {
+        if whole.bytes.len() < MIN_DELTA_EVENT_BYTES || !self.are_members_upgraded() {
             return None;
         }
         StoredEnvelope::with_deltas(field_type, whole.partial(), &whole.bytes, &self.speculative)
@@ -253,17 +265,18 @@ impl Decider {
     }
 
     /// Fails unless every member can receive and read the envelope.
-    fn check_envelope(&self, envelope: &[u8]) -> Result<(), NotApplied> {
-        let bytes = envelope.len();
+    fn check_envelope(&self, whole: &Record) -> Result<(), NotApplied> {
+        let bytes = whole.bytes.len();
         let max = MAX_ENVELOPE_BYTES;
         if bytes > max {
             return Err(NotApplied::TooLarge { bytes, max });
         }
         // Learners count too: every member applies the envelope, and stops if it cannot read it.
         let membership = self.membership();
-        let members = membership.nodes().map(|(id, _)| id.node);
-        let joining = self.speculative.joining();
-        self.context.levels.check(members, joining, envelope)
+        let members = || membership.nodes().map(|(id, _)| id.node);
+        let levels = &self.context.levels;
+        levels.check(members(), self.speculative.joining(), &whole.bytes)?;
+        levels.check_meaning(members(), &self.speculative, whole.partial())
     }
 
     fn membership(&self) -> Arc<StoredMembership> {

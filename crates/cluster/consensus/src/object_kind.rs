@@ -17,9 +17,12 @@ pub enum ObjectKind {
     Account = 5,
     /// A route set.
     RouteSet = 6,
+    /// A project with its settings. Only the history of the default project has these.
+    Project = 7,
 }
 
 impl ObjectKind {
+    /// The kinds that each project has.
     pub(crate) const ALL: [Self; 7] = [
         Self::InboundTrunk,
         Self::OutboundTrunk,

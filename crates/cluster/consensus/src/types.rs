@@ -10,13 +10,14 @@ use bytes::Bytes;
 use openraft::error::RPCError;
 use openraft::impls::leader_id_std::LeaderId;
 use openraft::raft::StreamAppendResult;
-use tandem_catalog::{ClusterCatalog, Envelope};
+use tandem_catalog::{ClusterCatalog, Envelope, Event};
 use tandem_model::Revision;
 use tandem_tasks::lock;
 
 use crate::codec::{self, DecodeError, StoredEnvelope};
 use crate::member::Member;
 use crate::runtime::{self, PacedRuntime};
+use crate::unchanged::UnchangedRequest;
 
 /// Identifies a node, as its configuration does. The id stays when the node gets another disk.
 pub type NodeId = u64;
@@ -169,6 +170,14 @@ impl Record {
         catalog
             .log_usage_mut()
             .count(envelope, self.bytes.len() as u64);
+        for event in &envelope.events {
+            if let Event::InProject(project, local) = event {
+                let bytes = codec::encoded_len(local) as u64;
+                catalog
+                    .log_usage_mut()
+                    .count_event(*project, envelope.recorded_at, bytes);
+            }
+        }
         self.stored.count_in(catalog.delta_chains_mut());
     }
 }
@@ -180,6 +189,8 @@ pub(crate) struct Group {
     bytes: usize,
     /// Only set on the node that decided the envelopes, and taken when they are applied.
     result: Arc<Mutex<Option<GroupResult>>>,
+    /// Only in a group without envelopes.
+    unchanged: Option<Arc<UnchangedRequest>>,
 }
 
 /// The envelopes of a group with whole objects, and the catalog after them.
@@ -194,7 +205,20 @@ impl Group {
             bytes: records.iter().map(|record| record.bytes.len()).sum(),
             records: records.into(),
             result: Arc::default(),
+            unchanged: None,
         }
+    }
+
+    /// The entry of a request that has changed nothing. It makes no revision.
+    pub(crate) fn from_unchanged(request: UnchangedRequest) -> Self {
+        Self {
+            unchanged: Some(Arc::new(request)),
+            ..Self::new(Vec::new())
+        }
+    }
+
+    pub(crate) fn unchanged(&self) -> Option<&UnchangedRequest> {
+        self.unchanged.as_deref()
     }
 
     /// Stores the whole envelopes and the resulting catalog, so that the state machine need not compute them again.

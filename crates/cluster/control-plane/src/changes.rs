@@ -10,7 +10,7 @@ use tandem_model::{ProjectScope, Revision};
 use tokio::sync::watch;
 
 /// The recorded envelopes of some projects from a revision on, each once and in order: first from the journal, then as this node applies
-/// them.
+/// them. Of an envelope that spans projects, a stream of one project has only its part.
 ///
 /// Only a few envelopes are buffered. A slow reader gets the rest from the journal.
 pub struct Changes {
@@ -56,11 +56,18 @@ impl Changes {
     /// envelope. The stream ends then.
     pub async fn next(&mut self) -> Option<Result<(Revision, Arc<Envelope>), JournalError>> {
         loop {
-            let change = self.stream.next().await;
-            if let Some(Ok((revision, envelope))) = &change {
+            let mut change = self.stream.next().await;
+            if let Some(Ok((revision, envelope))) = &mut change {
                 self.next = revision.next();
-                if !self.projects.contains(envelope.actor.project) {
+                let ProjectScope::One(project) = self.projects else {
+                    return change;
+                };
+                let others = envelope.other_projects();
+                if project != envelope.actor.project && !others.contains(&project) {
                     continue;
+                }
+                if !others.is_empty() {
+                    *envelope = Arc::new(envelope.part(project));
                 }
             }
             return change;

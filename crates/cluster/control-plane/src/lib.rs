@@ -13,6 +13,7 @@ mod log_budget;
 mod object_budget;
 pub mod once;
 mod project_writer;
+mod required_tests;
 mod sealed_decision;
 mod stored_keys;
 mod vault;

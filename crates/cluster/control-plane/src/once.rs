@@ -7,7 +7,7 @@ use std::sync::Arc;
 use sha2::{Digest, Sha256};
 use tandem_catalog::{
     Actor, ClusterCatalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
-    ProjectCommand, ProjectEvent, RoutingRuleUpdate, events_of_command, rule_targets,
+    ProjectCommand, ProjectEvent, RoutingRuleUpdate, Transaction, events_of_command, rule_targets,
 };
 use tandem_model::{
     Account, AccountSpec, Auth, DispatchRule, EventId, RuleDirection, SealedPin, WebhookId,
@@ -123,6 +123,7 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             let first = commands.first();
             first.is_none_or(|command| may_have_led_to(vault, command, recorded))
         }
+        Command::Transaction(transaction) => is_transaction(vault, transaction, recorded),
         Command::DeleteTrunk(id) => {
             matches!(event, Event::InboundTrunkDeleted(gone) | Event::OutboundTrunkDeleted(gone) if gone == id)
         }
@@ -130,6 +131,21 @@ pub(crate) fn may_have_led_to(vault: &Vault, command: &Command, recorded: &Envel
             matches!(event, Event::DispatchRuleDeleted(gone) if gone == id)
         }
     }
+}
+
+/// Whether the transaction names every project that the envelope has changed, and may have led to the changes in each.
+fn is_transaction(vault: &Vault, transaction: &Transaction, recorded: &Envelope) -> bool {
+    let events = || recorded.events.iter();
+    let is_part = |project| {
+        let command = transaction.parts.get(&project);
+        command.is_some_and(|command| may_have_led_to(vault, command, &recorded.part(project)))
+    };
+    let has_own_objects = events().any(|event| event.object_id().is_some());
+    events()
+        .filter_map(Event::project)
+        .all(|project| transaction.projects.contains_key(&project.id))
+        && recorded.other_projects().into_iter().all(is_part)
+        && (!has_own_objects || may_have_led_to(vault, &transaction.own, recorded))
 }
 
 fn is_project_change(command: &ProjectCommand, event: &Event) -> bool {

@@ -31,11 +31,18 @@ pub(crate) fn decide_sealed(
     facts: Facts,
 ) -> Result<Envelope, Undecidable> {
     let catalog = &cluster.view_or_closed(facts.actor.project);
-    let mut envelope = decide(
-        cluster,
-        &resealed(vault, cluster.rotations(), catalog, command),
-        facts,
-    )?;
+    let mut command = resealed(vault, cluster.rotations(), catalog, command);
+    if matches!(*command, Command::Transaction(_))
+        && let Command::Transaction(transaction) = command.to_mut()
+    {
+        for (project, part) in &mut transaction.parts {
+            let catalog = cluster.view_or_closed(*project);
+            vault.resealing(cluster.rotations(), &catalog, |resealing| {
+                resealing.command(part)
+            });
+        }
+    }
+    let mut envelope = decide(cluster, &command, facts)?;
     let mut rotations = cluster.rotations().clone();
     for event in &envelope.events {
         if let Event::Vault(event) = event {
@@ -70,6 +77,9 @@ pub(crate) fn resealed<'a>(
 }
 
 fn needs_key(event: &Event) -> bool {
+    if let Event::InProject(_, local) = event {
+        return needs_key(local);
+    }
     let mut kinds = SecretKind::ALL.into_iter();
     kinds.any(|kind| event.secret(kind).is_some())
         || matches!(event, Event::Vault(_) | Event::PolicyTestsSet(_))

@@ -26,6 +26,7 @@ samples! { s,
         CountryRouteSet(s.any()), CountryRouteDeleted(s.any()), PolicyTestsSet(s.any()), Trust(s.any()),
         Joining(s.any()), Vault(s.any()), Audited(s.any()), ApiKey(s.any()), TokensRevoked(s.any()),
         Project(s.any()), HistoryCompacted(s.any()),
+        InProject(ProjectId::from_random(s.within(1..u128::MAX)), Box::new(Event::DispatchRuleCreated(s.any()))),
     }
 
     struct CountryRoute { destination, stamps, spec }
@@ -41,7 +42,7 @@ samples! { s,
 
     enum KeyEvent { Created(s.any()), Updated { key, before }, Revoked(s.any()) }
     struct ApiKey { id, stamps, spec, secret, ends_calls }
-    struct ApiKeySpec { description, role, limits, expires_at, signs }
+    struct ApiKeySpec { description, role, limits, expires_at, signs, all_projects }
     struct TokensRevoked { revocation, expired }
     struct TokenRevocation { participant, cutoff, key }
     struct AuditEntry { action, at, node_id }

@@ -7,7 +7,8 @@ import {useQuery} from "../api/query";
 import {blameTone, hasFailed} from "../blame";
 import {CallLink, failureCause} from "../calls/CallTable";
 import {loadLatestCalls} from "../calls/latest";
-import {authorOf, summarize} from "../history/Changes";
+import {authorOf} from "../history/Changes";
+import {summarize} from "../history/summary";
 import {bindParameter, link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {Age, Prose, timeOfDay} from "../ui/format";
@@ -56,7 +57,7 @@ function changeEvent(entry: HistoryEntry): FeedEvent {
 async function loadFeed() {
   const [{calls, ...gaps}, {entries}] = await Promise.all([
     loadLatestCalls(MAX_EVENTS),
-    admin("ListHistory", {limit: MAX_REVISIONS}),
+    admin("ListHistory", {limit: MAX_REVISIONS, former_values: true}),
   ]);
   const bySource: Record<string, FeedEvent[]> = {
     calls: calls.flatMap(callEvents),

@@ -10,7 +10,8 @@ import {PeriodPicker} from "../statistics/period";
 import {PeriodCharts, PeriodStats, useSteps} from "../statistics/PeriodStats";
 import {TroubledApplications} from "../statistics/TroubledApplications";
 import {TroubledTrunks} from "../statistics/TroubledTrunks";
-import {authorOf, summarize} from "../history/Changes";
+import {authorOf} from "../history/Changes";
+import {summarize} from "../history/summary";
 import {FirstSteps} from "../numbers/FirstSteps";
 import {link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
@@ -91,7 +92,7 @@ function Reasons({failed}: {failed: Call[]}) {
 }
 
 function LatestChanges() {
-  const query = useQuery("revision", () => admin("ListHistory", {limit: SHOWN_CHANGES}));
+  const query = useQuery("revision", () => admin("ListHistory", {limit: SHOWN_CHANGES, former_values: true}));
   const row = (entry: HistoryEntry) => (
     <li key={entry.revision} class="list-group-item">
       <a class="fw-medium" href={link("history", {until: entry.revision})}>

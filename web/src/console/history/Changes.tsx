@@ -1,22 +1,14 @@
 import {Badge, Empty} from "../../shared/components";
 import type {HistoryEntry, ObjectChange} from "../api/messages";
 import {ObjectLink} from "../catalog/ObjectLink";
+import {ProjectName} from "../projects/scope";
 import {Warnings} from "../ui/feedback";
 import {count} from "../ui/format";
+import {FieldValues} from "./FieldValues";
+import {actionOf, kindOf} from "./summary";
 
-const ACTIONS = {
-  create: {tone: "success", planned: "Create", done: "Created"},
-  update: {tone: "primary", planned: "Update", done: "Updated"},
-  delete: {tone: "danger", planned: "Delete", done: "Deleted"},
-  download: {tone: "secondary", planned: "Download", done: "Downloaded"},
-  erase: {tone: "warning", planned: "Erase", done: "Erased"},
-  compact: {tone: "warning", planned: "Compact", done: "Compacted"},
-} as const;
 /** A rollback may change every object of the catalog. */
 const MAX_SHOWN_CHANGES = 100;
-
-const actionOf = (change: ObjectChange) => ACTIONS[change.action as keyof typeof ACTIONS];
-const kindOf = (change: ObjectChange) => change.kind.replaceAll("_", " ");
 
 /** Whether a change is a download, an erasure or a compaction, which changes no setting and cannot be undone. */
 export const isAuditEntry = ({action}: ObjectChange) => ["download", "erase", "compact"].includes(action);
@@ -29,47 +21,30 @@ export function authorOf({actor, identity}: HistoryEntry) {
   return identity ? `${identity} (${actor})` : actor;
 }
 
-/** One line, such as "Updated inbound trunk Berlin". */
-export function summarize({changes, changes_left_out}: HistoryEntry) {
-  if (changes.length === 0) return "Changed settings of the cluster";
-  if (changes[0].kind === "vault") {
-    return changes[0].fields[0].path === "key_id"
-      ? "Rotated the vault key"
-      : "Encrypted secrets with the new vault key";
-  }
-  if (changes.length > 1) return `Changed ${count(changes.length + changes_left_out, "object")}`;
-  const [change] = changes;
-  return `${actionOf(change).done} ${kindOf(change)} ${change.name || change.id}`.trimEnd();
-}
-
-function Change({change, isPlan}: {change: ObjectChange; isPlan?: boolean}) {
+/** `project` is that of the revision, in a list of all projects. */
+function Change({change, isPlan, project}: {change: ObjectChange; isPlan?: boolean; project?: string}) {
   const {tone, planned, done} = actionOf(change);
   return (
     <div class="diff">
       <div class="actions">
         <Badge tone={tone}>{isPlan ? planned : done}</Badge>
         <span class="text-body-secondary">{kindOf(change)}</span>
-        {isPlan ? <strong>{change.name || change.id}</strong> : <ObjectLink {...change} />}
+        {isPlan ? (
+          <strong>{change.name || change.id}</strong>
+        ) : (
+          <ObjectLink {...change} project={change.in_project ?? project} />
+        )}
+        {change.in_project && (
+          <span class="text-body-secondary">
+            in <ProjectName id={change.in_project} />
+          </span>
+        )}
       </div>
       <dl>
         {change.fields.map(({path, before, after}) => (
           <div>
             <dt>{path}</dt>
-            <dd>
-              {before && (
-                <del>
-                  <span class="visually-hidden">Before: </span>
-                  {before}
-                </del>
-              )}
-              {isAuditEntry(change) && after}
-              {after && !isAuditEntry(change) && (
-                <ins>
-                  <span class="visually-hidden">After: </span>
-                  {after}
-                </ins>
-              )}
-            </dd>
+            <dd>{isAuditEntry(change) ? after : <FieldValues before={before} after={after} />}</dd>
           </div>
         ))}
       </dl>
@@ -78,13 +53,13 @@ function Change({change, isPlan}: {change: ObjectChange; isPlan?: boolean}) {
 }
 
 /** Each changed field with its values before and after. `isPlan` marks changes that are not recorded yet. */
-export function Changes({changes, isPlan}: {changes: ObjectChange[]; isPlan?: boolean}) {
+export function Changes({changes, ...props}: {changes: ObjectChange[]; isPlan?: boolean; project?: string}) {
   if (changes.length === 0) return <Empty>There are no differences.</Empty>;
   const more = changes.length - MAX_SHOWN_CHANGES;
   return (
     <div class="vstack gap-2">
       {changes.slice(0, MAX_SHOWN_CHANGES).map((change) => (
-        <Change change={change} isPlan={isPlan} />
+        <Change change={change} {...props} />
       ))}
       {more > 0 && <strong>And {count(more, "more object")}.</strong>}
     </div>

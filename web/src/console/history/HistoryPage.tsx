@@ -3,6 +3,8 @@ import {useState} from "preact/hooks";
 import {Button, Card, Field, Form} from "../../shared/components";
 import {admin, revision} from "../api/client";
 import {useQuery} from "../api/query";
+import {holder, may} from "../api/session";
+import {ProjectName, ScopePicker, showsAllProjects} from "../projects/scope";
 import {bindParameter, link, route, setParameters} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {Page} from "../ui/layout";
@@ -20,8 +22,10 @@ const KIND_OPTIONS = {
 };
 
 export function HistoryPage() {
-  const {kind, until} = route.value.parameters;
-  const compare = link("history/diff", {kind, from: String(Math.max(0, revision.value - 1))});
+  const {kind, until, project_id: id} = route.value.parameters;
+  const scope = id ? {kind: "project", id} : {kind};
+  const hasProjects = may.value.readCluster && holder.value.has_projects;
+  const compare = link("history/diff", {...scope, from: String(Math.max(0, revision.value - 1))});
   return (
     <Page
       title="History"
@@ -34,14 +38,27 @@ export function HistoryPage() {
       }
     >
       <div class="filters" role="search">
-        <Field label="Kind" options={KIND_OPTIONS} {...bindParameter("kind")} />
+        {id ? (
+          <Button icon={X} title="Remove this filter" onClick={() => setParameters({project_id: ""})}>
+            Settings of <ProjectName id={id} />
+          </Button>
+        ) : (
+          <>
+            <Field
+              label="Kind"
+              options={{...KIND_OPTIONS, ...(hasProjects && {project: "Projects"})}}
+              {...bindParameter("kind")}
+            />
+            <ScopePicker />
+          </>
+        )}
         {until && (
           <Button icon={X} title="Remove this filter" onClick={() => setParameters({until: ""})}>
             Up to revision {until}
           </Button>
         )}
       </div>
-      <Timeline title="Revisions" scope={{kind}} />
+      <Timeline title="Revisions" scope={scope} allProjects={!id && showsAllProjects()} />
     </Page>
   );
 }

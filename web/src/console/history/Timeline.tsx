@@ -2,15 +2,17 @@ import {ChevronRight, GitCompare, RotateCcw, Undo2} from "lucide-preact";
 import {useState} from "preact/hooks";
 import {Badge, Button, Card, Empty} from "../../shared/components";
 import {admin} from "../api/client";
-import type {HistoryEntry} from "../api/messages";
+import type {HistoryEntry, ObjectChange} from "../api/messages";
 import {useQuery} from "../api/query";
-import {may} from "../api/session";
+import {DEFAULT_PROJECT, inProject, may} from "../api/session";
+import {ProjectName} from "../projects/scope";
 import {link, route} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {Age, count} from "../ui/format";
 import {Pager} from "../ui/layout";
-import {Changes, authorOf, isAuditEntry, summarize} from "./Changes";
+import {Changes, authorOf, isAuditEntry} from "./Changes";
 import {RollbackDialog} from "./RollbackDialog";
+import {summarize} from "./summary";
 
 const PAGE_SIZE = 25;
 
@@ -26,7 +28,25 @@ interface EntryProps {
   onRollback(rollback: Rollback): void;
 }
 
-function EntryBody({entry: {revision, changes, changes_left_out}, scope, isOldest, onRollback}: EntryProps) {
+const isProject = ({kind}: ObjectChange) => kind === "project";
+
+/** Whether the node would undo a change for this user. It explains the rarer refusals itself. */
+function mayUndo(change: ObjectChange) {
+  if (change.kind === "projects") return may.value.administerProjects;
+  if (isProject(change) || change.in_project)
+    return may.value.manageProjects && !(isProject(change) && change.action === "create");
+  return !isAuditEntry(change) && change.kind !== "api_key";
+}
+
+function EntryBody({entry: {revision, changes, changes_left_out, project}, scope, isOldest, onRollback}: EntryProps) {
+  if (project && project !== DEFAULT_PROJECT) {
+    return (
+      <div class="vstack gap-2 pt-3 pb-1">
+        <Changes changes={changes} project={project} />
+        <a href={inProject(project, link("history", {until: revision}))}>Compare or undo in its project</a>
+      </div>
+    );
+  }
   const undo = {title: `Undo revision ${revision}?`, request: {...scope, undo: revision}};
   const restore = {title: `Restore revision ${revision}?`, request: {...scope, to: revision}};
   return (
@@ -42,7 +62,7 @@ function EntryBody({entry: {revision, changes, changes_left_out}, scope, isOldes
           <GitCompare size={16} />
           Compare with now
         </a>
-        {may.value.write && !changes.some((change) => isAuditEntry(change) || change.kind === "api_key") && (
+        {may.value.write && changes.every(mayUndo) && (
           <>
             <Button icon={Undo2} disabled={isOldest} onClick={() => onRollback(undo)}>
               Undo
@@ -70,6 +90,12 @@ function Entry({isFirst, ...props}: EntryProps & {isFirst: boolean}) {
           <small>
             <Age at={entry.recorded_at} /> by {authorOf(entry)}
             {entry.source && ` from ${entry.source}`}
+            {entry.project && entry.project !== DEFAULT_PROJECT && (
+              <>
+                {" in "}
+                <ProjectName id={entry.project} />
+              </>
+            )}
           </small>
         </span>
         <Badge>Revision {entry.revision}</Badge>
@@ -79,9 +105,9 @@ function Entry({isFirst, ...props}: EntryProps & {isFirst: boolean}) {
   );
 }
 
-export function Timeline({title, scope}: {title: string; scope: Scope}) {
+export function Timeline({title, scope, allProjects}: {title: string; scope: Scope; allProjects?: boolean}) {
   const {page, until} = route.value.parameters;
-  const request = {...scope, until, page_token: page, limit: PAGE_SIZE};
+  const request = {...scope, until, page_token: page, limit: PAGE_SIZE, former_values: true, all_projects: allProjects};
   const query = useQuery("revision", () => admin("ListHistory", request), [request]);
   const [rollback, setRollback] = useState<Rollback>();
   const oldest = query.data?.oldest_revision;

@@ -10,6 +10,7 @@ import {
   SPEECH_SERVER,
   STATES,
   TRANSCRIPTION,
+  changedNumbers,
   changedSettings,
   formValues,
   type FormValues,
@@ -20,11 +21,13 @@ interface Props {
   project?: Project;
   /** Receives the ProjectSettings. */
   onSave(settings: object, comment: string): Promise<void>;
+  /** Called instead if only numbers were added and removed. */
+  onSaveNumbers?(numbers: {add: string[]; remove: string[]}, comment: string): Promise<void>;
   onClose(): void;
 }
 
 /** The form for a new project, and for the change of one. */
-export function ProjectDialog({project, onSave, onClose}: Props) {
+export function ProjectDialog({project, onSave, onSaveNumbers, onClose}: Props) {
   // The list is polled, and the changes are those from the state that the form began with.
   const [initial] = useState(formValues(project));
   const [values, setValues] = useState(initial);
@@ -34,11 +37,17 @@ export function ProjectDialog({project, onSave, onClose}: Props) {
     value: values[name],
     onValue: (value: FormValues[Name]) => setValues((current) => ({...current, [name]: value})),
   });
+  const save = async ({comment}: Record<string, string>) => {
+    const numbers = changedNumbers(initial, values);
+    await (numbers && onSaveNumbers
+      ? onSaveNumbers(numbers, comment)
+      : onSave(changedSettings(initial, values), comment));
+  };
   return (
     <Confirm
       title={project ? `Edit ${project.name || project.id}` : "New project"}
       verb={project ? "Save" : "Create"}
-      onConfirm={async ({comment}) => onSave(changedSettings(initial, values), comment)}
+      onConfirm={save}
       onClose={onClose}
     >
       <Field label="Name" maxLength={64} {...bind("name")} />

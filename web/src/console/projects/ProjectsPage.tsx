@@ -1,4 +1,4 @@
-import {Ban, Download, Gauge, Info, LogIn, Pencil, Plus} from "lucide-preact";
+import {Ban, Download, Gauge, History, Info, LogIn, Pencil, Plus} from "lucide-preact";
 import {useState} from "preact/hooks";
 import {Badge, Button, Card, Checkbox, Field, type Tone} from "../../shared/components";
 import {admin} from "../api/client";
@@ -7,7 +7,7 @@ import {pollNow, useAction, useQuery} from "../api/query";
 import {holder, may, switchProject} from "../api/session";
 import {useCarriers, type Trunks} from "../catalog/objects";
 import {SecretDialog, commented} from "../keys/KeysPage";
-import {bindParameter} from "../shell/location";
+import {bindParameter, link} from "../shell/location";
 import {CommentField, Confirm, Dialog, DialogButton} from "../ui/dialogs";
 import {Failure, Loaded, toast} from "../ui/feedback";
 import {abridged, capitalized, number} from "../ui/format";
@@ -24,6 +24,12 @@ const TONES: Record<Project["state"], Tone> = {active: "success", suspended: "wa
 async function update(id: string, settings: object, comment: string) {
   await admin("UpdateProject", {id, settings}, commented(comment));
   toast(`Saved ${id}.`);
+  pollNow();
+}
+
+async function updateNumbers(project: string, numbers: object, comment: string) {
+  await admin("UpdateProjectNumbers", {project, ...numbers}, commented(comment));
+  toast(`Saved ${project}.`);
   pollNow();
 }
 
@@ -69,7 +75,12 @@ function Actions({project}: {project: Project}) {
   const {id} = project;
   const mayChange = may.value.manageProjects && project.state !== "closed";
   const edit = (close: () => void) => (
-    <ProjectDialog project={project} onSave={(settings, comment) => update(id, settings, comment)} onClose={close} />
+    <ProjectDialog
+      project={project}
+      onSave={(settings, comment) => update(id, settings, comment)}
+      onSaveNumbers={(numbers, comment) => updateNumbers(id, numbers, comment)}
+      onClose={close}
+    />
   );
   return (
     <div class="actions justify-content-end">
@@ -78,7 +89,14 @@ function Actions({project}: {project: Project}) {
         label={`Usage of ${id}`}
         dialog={(close) => <UsageDialog project={project} onClose={close} />}
       />
-      {may.value.manageProjects && <Button icon={LogIn} label={`Enter ${id}`} onClick={() => switchProject(id)} />}
+      {may.value.readCluster && (
+        <Button
+          icon={History}
+          label={`History of ${id}`}
+          onClick={() => location.assign(link("history", {project_id: id}))}
+        />
+      )}
+      {may.value.enterProjects && <Button icon={LogIn} label={`Enter ${id}`} onClick={() => switchProject(id)} />}
       {!mayChange && (
         <DialogButton
           icon={Info}
@@ -87,7 +105,7 @@ function Actions({project}: {project: Project}) {
         />
       )}
       {mayChange && <DialogButton icon={Pencil} label={`Edit ${id}`} dialog={edit} />}
-      {mayChange && (
+      {mayChange && may.value.administerProjects && (
         <DialogButton icon={Ban} label={`Close ${id}`} dialog={(close) => <CloseDialog id={id} onClose={close} />} />
       )}
     </div>
@@ -168,7 +186,9 @@ export function ProjectsPage() {
       <div class="filters" role="search">
         <Field label="Search" placeholder="Name, id or number" {...bindParameter("search")} />
       </div>
-      {may.value.manageProjects && query.data && <ReservationsSwitch isRequired={query.data.reservations_required} />}
+      {may.value.administerProjects && query.data && (
+        <ReservationsSwitch isRequired={query.data.reservations_required} />
+      )}
       <Card flush>
         <Loaded query={query}>
           {({items}) => (

@@ -54,3 +54,17 @@ export function changedSettings(before: FormValues, after: FormValues) {
     ...(limits.length > 0 && {limits: Object.fromEntries(limits)}),
   };
 }
+
+/**
+ * The fields of ProjectNumbers, if the form has only removed numbers and appended others. Unlike the whole list, they keep the
+ * numbers that a program has added since the form was opened.
+ */
+export function changedNumbers(before: FormValues, after: FormValues) {
+  if (String(Object.keys(changedSettings(before, after))) !== "numbers") return undefined;
+  const former = new Set(splitList(before.numbers));
+  const next = new Set(splitList(after.numbers));
+  const add = [...next].filter((number) => !former.has(number));
+  const remove = [...former].filter((number) => !next.has(number));
+  const result = [...[...former].filter((number) => next.has(number)), ...add];
+  return add.length + remove.length > 0 && String(result) === String([...next]) ? {add, remove} : undefined;
+}

@@ -5,12 +5,13 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 use tandem_api_base::ApiError;
 use tandem_catalog::{Compaction, Cut};
-use tandem_control_plane::history::{Filter, History};
+use tandem_control_plane::history::{Entry, Filter, History};
 use tandem_control_plane::{JournalError, Vault};
 use tandem_model::{ProjectScope, Revision, Timestamp};
 use tandem_wire::hash_chain;
 
-use super::{from_wire, to_wire};
+use super::from_wire;
+use super::to_wire::{self, SettingsForm};
 
 /// The time after which a step stops short of its cut. Otherwise a long history would exceed the time limit of every request.
 const MAX_STEP_TIME: Duration = Duration::from_secs(3);
@@ -64,16 +65,30 @@ pub(super) fn next_step(
     let begun = Instant::now();
     for revision in (last.cut.revision.next().0..=target.revision.0).map(Revision) {
         let entry = history.entry(revision, &Filter::default(), usize::MAX)?;
-        let project = entry.envelope.actor.project;
-        let previous = step
-            .export_heads
-            .get(&project)
-            .or_else(|| last.export_heads.get(&project))
-            .map_or_else(hash_chain::first_hash, ToString::to_string);
-        let record = hash_chain::record(&json!(to_wire::entry(vault, revision, &entry)));
-        step.export_heads
-            .insert(project, hash_chain::next_hash(&previous, &record).into());
         step.revision_time = step.revision_time.max(entry.envelope.recorded_at);
+        let actor = entry.envelope.actor.project;
+        let mut link = |project, entry: &Entry| {
+            let previous = step
+                .export_heads
+                .get(&project)
+                .or_else(|| last.export_heads.get(&project))
+                .map_or_else(hash_chain::first_hash, ToString::to_string);
+            let entry = to_wire::entry(vault, revision, entry, SettingsForm::Recorded);
+            let hash = hash_chain::next_hash(&previous, &hash_chain::record(&json!(entry)));
+            step.export_heads.insert(project, hash.into());
+        };
+        if entry.other_projects.is_empty() {
+            link(actor, &entry);
+        } else {
+            // The export of each project has only its own part.
+            for &project in entry.other_projects.iter().chain([&actor]) {
+                let own = history.listing(ProjectScope::One(project));
+                link(
+                    project,
+                    &own.entry(revision, &Filter::default(), usize::MAX)?,
+                );
+            }
+        }
         if begun.elapsed() > MAX_STEP_TIME {
             step.cut.revision = revision;
             break;

@@ -66,8 +66,9 @@ fn kinds(kind: &str) -> Result<&'static [ObjectKind], ApiError> {
         "country_route" => &[ObjectKind::CountryRoute],
         "webhook" => &[ObjectKind::Webhook],
         "account" => &[ObjectKind::Account],
+        "project" => &[ObjectKind::Project],
         _ => {
-            let remedy = "write trunk, inbound_trunk, outbound_trunk, route_set, dispatch_rule, account, country_route or webhook";
+            let remedy = "write trunk, inbound_trunk, outbound_trunk, route_set, dispatch_rule, account, country_route, webhook or project";
             return Err(invalid("kind", kind, remedy));
         }
     })

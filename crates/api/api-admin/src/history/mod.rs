@@ -2,10 +2,12 @@
 
 pub(crate) mod compaction;
 mod cut;
+pub(crate) mod effects;
 pub(crate) mod from_wire;
 pub(crate) mod retention;
 mod rollback;
 pub(crate) mod to_wire;
+mod undo;
 
 use std::fmt::Display;
 
@@ -21,8 +23,10 @@ use tandem_control_plane::{ControlPlane, JournalError, Vault};
 use tandem_model::Revision;
 use tandem_wire::admin as wire;
 
-use crate::objects::to_wire::object;
+use crate::objects::change::project_change;
+use crate::objects::to_wire::{object, project};
 use from_wire::{check_listed, filter, invalid_token, limit, point, start};
+use to_wire::SettingsForm;
 
 /// How many changes of an *entry*, the history of one revision, are listed by default. One revision may change a
 /// hundred thousand objects.
@@ -140,6 +144,12 @@ fn entries(
     } else {
         LISTED_CHANGES
     };
+    // No export has a filter, so these requests need not ask.
+    let form = if request.former_values || !filter.selects_all() {
+        SettingsForm::Compared
+    } else {
+        SettingsForm::Recorded
+    };
     // One more than the limit, because the next revision becomes the page token.
     let revisions = history.revisions(&filter, after, until, order, limit(request.limit) + 1)?;
     let found = revisions
@@ -148,9 +158,10 @@ fn entries(
     let (entries, next_page_token) = page(found, request.limit, |revision| {
         let entry = history.entry(revision, &filter, max_changes)?;
         let project = entry.envelope.actor.project;
-        let mut entry = to_wire::entry(vault, revision, &entry);
+        let mut entry = to_wire::entry(vault, revision, &entry, form);
         // Absent otherwise, because an audit export must give the same hashes as an earlier one.
         entry.project = request.all_projects.then(|| project.to_string());
+        entry.other_projects = entry.other_projects.filter(|_| !request.all_projects);
         if !request.all_changes {
             leave_out_long_changes(&mut entry);
         }
@@ -172,9 +183,18 @@ fn objects(
 ) -> Result<wire::GetObjectsResponse, ApiError> {
     let filter = filter(history, &request.kind, &request.id)?;
     let at = point(history, "at", &request.at)?;
-    let found = history.objects(&filter, at, start(&request.page_token)?)?;
+    let start = start(&request.page_token)?;
+    let objects = history
+        .objects(&filter, at, start)?
+        .map(|found| found.map(|(key, one)| (key, object(vault, &one))));
+    let projects = (request.include_projects || !filter.selects_all())
+        .then(|| history.projects(&filter, at, start))
+        .transpose()?
+        .into_iter()
+        .flatten()
+        .map(|found| found.map(|(key, one)| (key, project(&one))));
     let (objects, next_page_token) =
-        page(found, request.limit, |one| Ok(Some(object(vault, &one))))?;
+        page(objects.chain(projects), request.limit, |one| Ok(Some(one)))?;
     Ok(wire::GetObjectsResponse {
         objects,
         next_page_token,
@@ -190,9 +210,21 @@ fn changes(
     let filter = filter(history, &request.kind, &request.id)?;
     let from = point(history, "from", &request.from)?;
     let to = point(history, "to", &request.to)?;
-    let found = history.changes(&filter, from, to, start(&request.page_token)?)?;
-    let (changes, next_page_token) =
-        page(found, request.limit, |one| Ok(to_wire::change(vault, &one)))?;
+    let start = start(&request.page_token)?;
+    let objects = history
+        .changes(&filter, from, to, start)?
+        .map(|found| found.map(|(key, one)| (key, to_wire::change(vault, &one))));
+    let projects = history
+        .project_changes(&filter, from, to, start)?
+        .map(|found| {
+            found.map(|(key, one)| {
+                (
+                    key,
+                    project_change(one.before.as_deref(), one.after.as_deref()),
+                )
+            })
+        });
+    let (changes, next_page_token) = page(objects.chain(projects), request.limit, Ok)?;
     Ok(wire::DiffResponse {
         changes,
         next_page_token,

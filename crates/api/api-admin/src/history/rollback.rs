@@ -1,21 +1,28 @@
 //! Rollbacks: reads the earlier states of objects from the history, and submits them as a new change. The log refuses
 //! it if those states conflict with the present catalog.
 
-use tandem_api_base::auth::Grant;
+use std::collections::BTreeMap;
+
+use tandem_api_base::auth::{Caller, Grant};
 use tandem_api_base::blocking::on_blocking_thread;
 use tandem_api_base::context::Context;
 use tandem_api_base::time::rfc3339;
 use tandem_api_base::{Answer, ApiError, Outcome};
-use tandem_catalog::{Command, Event, Rollback, check_expected};
-use tandem_control_plane::history::{Filter, History, ObjectKey};
-use tandem_control_plane::{JournalError, Vault};
+use tandem_catalog::{
+    Change, Command, Event, ProjectCommand, ProjectEdit, ProjectEvent, ProjectRollback, Refusal,
+    Rollback, Transaction, check_expected,
+};
+use tandem_control_plane::JournalError;
+use tandem_control_plane::history::{Entry, Filter, History, ObjectKey, ObjectKind};
 use tandem_dispatch::policy_tests::check_change;
-use tandem_model::Revision;
+use tandem_model::{ProjectId, ProjectScope, ProjectState, Revision};
 use tandem_wire::admin as wire;
 
 use super::from_wire::{filter, last_change, point, revision};
-use super::{HistoryService, to_wire};
+use super::undo::check_reversible;
+use super::{HistoryService, effects};
 use crate::objects::change::change;
+use crate::transactions::{check_acts_in, check_leader_is_upgraded, check_manages_projects};
 
 impl HistoryService {
     pub(crate) async fn rollback(
@@ -30,18 +37,27 @@ impl HistoryService {
         }
         let mut context = context.with_comment(&request.comment)?;
         let is_dry_run = request.dry_run;
+        let caller = context.caller.clone();
         let resolved = self
             .plane
-            .read_history(move |history| resolve(history, &request));
-        let (rollback, summary) = resolved.await?;
+            .read_history(move |history| resolve(history, &caller, &request));
+        let Resolved {
+            command,
+            summary,
+            warnings,
+        } = resolved.await?;
+        context.warnings.add(&warnings);
+        if !matches!(command, Command::Rollback(_)) {
+            check_leader_is_upgraded(&self.plane, "a rollback of projects or policy tests")?;
+        }
         context.comment = match &*context.comment {
             "" => summary.into(),
             comment => format!("{comment} ({summary})").into(),
         };
         let outcome = if is_dry_run {
-            on_blocking_thread(self, move |this| this.plan_rollback(&context, rollback)).await?
+            on_blocking_thread(self, move |this| this.plan(&context, command)).await?
         } else {
-            self.record_rollback(&context, rollback).await
+            self.record_rollback(&context, command).await
         };
         match outcome {
             Ok(response) => Ok(Answer::at(Revision(response.revision), response)),
@@ -49,7 +65,25 @@ impl HistoryService {
         }
     }
 
-    fn plan_rollback(
+    fn plan(
+        &self,
+        context: &Context,
+        command: Command,
+    ) -> Result<wire::RollbackResponse, ApiError> {
+        if let Command::Rollback(rollback) = command {
+            return self.plan_objects(context, rollback);
+        }
+        let (revision, changes) =
+            effects::planned(&self.plane, &command, context.expected_revision)?;
+        Ok(wire::RollbackResponse {
+            changes,
+            revision: revision.0,
+            applied: false,
+        })
+    }
+
+    /// Unlike [`effects::planned`], this also gives the warnings about the restored objects.
+    fn plan_objects(
         &self,
         context: &Context,
         mut rollback: Rollback,
@@ -83,12 +117,9 @@ impl HistoryService {
     async fn record_rollback(
         &self,
         context: &Context,
-        rollback: Rollback,
+        command: Command,
     ) -> Result<wire::RollbackResponse, ApiError> {
-        let receipt = self
-            .commands
-            .execute(context, Command::Rollback(rollback))
-            .await?;
+        let receipt = self.commands.execute(context, command).await?;
         let revision = receipt.revision;
         let mut response = wire::RollbackResponse {
             changes: Vec::new(),
@@ -96,14 +127,7 @@ impl HistoryService {
             applied: !receipt.envelope.events.is_empty(),
         };
         if response.applied {
-            // Other writes may have come between, so only the history knows the replaced states.
-            let read = move |history: &History, vault: &Vault| {
-                let entry = history.entry(revision, &Filter::default(), usize::MAX)?;
-                Ok(to_wire::entry(vault, revision, &entry).changes)
-            };
-            let read = self.query(context, read).await;
-            // The rollback is recorded even if this read fails, and the client must not take it for refused.
-            response.changes = read.map_err(|error| error.with("applied", "yes"))?.message;
+            response.changes = effects::recorded(&self.plane, revision).await?;
         }
         Ok(response)
     }
@@ -164,13 +188,16 @@ impl Target {
             return Self::to(history, &request.to);
         }
         if has_undo && !has_to {
-            return Self::undo(history, request.undo);
+            return Self::undo(history, request.undo, filter);
         }
         // With only an id, the object's last change is undone.
         if !has_to && filter.id.is_some() {
             // An object without a change is older than the history.
             let last = last_change(history, filter)?.unwrap_or_default();
             check_former_state(history, last)?;
+            // Only the envelope is needed, and none of its changes.
+            let max_changes = 0;
+            check_reversible(last, &history.entry(last, filter, max_changes)?)?;
             return Ok(Self::Undo(last));
         }
         let text =
@@ -178,31 +205,24 @@ impl Target {
         Err(ApiError::invalid(text).with("field", "to"))
     }
 
-    fn undo(history: &History, number: u64) -> Result<Self, ApiError> {
+    fn undo(history: &History, number: u64, filter: &Filter) -> Result<Self, ApiError> {
         let undone = revision(history, "undo", number)?;
         check_former_state(history, undone)?;
         // Only the envelope is needed, and none of its changes.
         let max_changes = 0;
-        let entry = history.entry(undone, &Filter::default(), max_changes)?;
-        // "No changes" would let a script believe that it has undone the latest change.
-        if entry.envelope.audit_entry().is_some() {
+        let whole = history.entry(undone, &Filter::default(), max_changes)?;
+        let has_objects = whole.left_out > 0 || !whole.other_projects.is_empty();
+        if !has_objects && whole.envelope.events.is_empty() {
             let text = format!(
-                "revision {undone} is a download or an erasure, which cannot be undone: find the change with `tandem history`"
+                "revision {undone} has changed nothing in this project: find the change with `tandem history`, or choose its project"
             );
             return Err(ApiError::invalid(text).with("field", "undo"));
         }
-        if matches!(entry.envelope.events[..], [Event::HistoryCompacted(_)]) {
-            let text = format!(
-                "revision {undone} is a compaction, which cannot be undone: find the change with `tandem history`"
-            );
-            return Err(ApiError::invalid(text).with("field", "undo"));
-        }
-        let mut events = entry.envelope.events.iter();
-        if events.any(|event| matches!(event, Event::ApiKey(_))) {
-            let text = format!(
-                "revision {undone} changes an API key, which a rollback never does: use `tandem key`"
-            );
-            return Err(ApiError::invalid(text).with("field", "undo"));
+        // A filter can leave out the part that is irreversible, as in a draft that has also created a project.
+        if filter.selects_all() || !has_objects {
+            check_reversible(undone, &whole)?;
+        } else {
+            check_reversible(undone, &history.entry(undone, filter, max_changes)?)?;
         }
         Ok(Self::Undo(undone))
     }
@@ -243,24 +263,83 @@ fn check_former_state(history: &History, undone: Revision) -> Result<(), ApiErro
     ))
 }
 
-/// The states that a request asks for, and a description for the history.
+/// The command for a request.
+struct Resolved {
+    command: Command,
+    /// A description for the history.
+    summary: String,
+    warnings: Vec<String>,
+}
+
 fn resolve(
     history: &History,
+    caller: &Caller,
     request: &wire::RollbackRequest,
-) -> Result<(Rollback, String), ApiError> {
+) -> Result<Resolved, ApiError> {
     let filter = filter(history, &request.kind, &request.id)?;
     let target = Target::of(history, request, &filter)?;
-    let summary = target.summary();
+    let force = request.force;
     let (later, earlier) = match target {
-        Target::To(to) if filter.selects_all() => {
-            let objects = history.catalog_at(to)?.objects().collect();
-            return Ok((Rollback::Everything(objects), summary));
-        }
         Target::To(to) => (history.revision(), to),
         Target::Undo(undone) => (undone, Revision(undone.0 - 1)),
     };
+    let restores_all = matches!(target, Target::To(_)) && filter.selects_all();
+    let objects = if restores_all {
+        Rollback::Everything(history.catalog_at(earlier)?.objects().collect())
+    } else {
+        let changes = object_changes(history, &filter, later, earlier)?;
+        Rollback::Objects { changes, force }
+    };
+    let mut transaction = Transaction {
+        own: Command::Rollback(objects),
+        projects: project_edits(history, &filter, later, earlier, force || restores_all)?,
+        parts: BTreeMap::new(),
+    };
+    if let Target::Undo(undone) = target
+        && filter.selects_all()
+    {
+        // `Target::undo` has checked that the revision belongs to this project, or has a part in it.
+        let listed = if caller.project().is_default() {
+            ProjectScope::All
+        } else {
+            ProjectScope::One(caller.project())
+        };
+        let entry = history.listing(listed).entry(undone, &filter, usize::MAX)?;
+        transaction.own = with_settings(transaction.own, history, caller, undone, &entry, force)?;
+        transaction.parts = other_parts(entry, force);
+    }
+    let mut warnings = Vec::new();
+    let concerns_projects = !transaction.projects.is_empty()
+        || !transaction.parts.is_empty()
+        || filter.kinds == [ObjectKind::Project];
+    match check_manages_projects(caller) {
+        // An editor must still be able to restore the trunks and rules in an emergency.
+        Err(_) if concerns_projects && restores_all => {
+            transaction.projects.clear();
+            let text = "projects have changed since that revision, and stay as they are: only a key that may call UpdateProject restores them";
+            warnings.push(text.to_owned());
+        }
+        Err(denied) if concerns_projects => return Err(denied),
+        Ok(()) | Err(_) => {}
+    }
+    for project in transaction.parts.keys() {
+        check_acts_in(caller, *project)?;
+    }
+    Ok(Resolved {
+        command: transaction.into_command(),
+        summary: target.summary(),
+        warnings,
+    })
+}
+
+fn object_changes(
+    history: &History,
+    filter: &Filter,
+    later: Revision,
+    earlier: Revision,
+) -> Result<Vec<Change>, ApiError> {
     let mut changes = Vec::new();
-    for found in history.changes(&filter, later, earlier, ObjectKey::default())? {
+    for found in history.changes(filter, later, earlier, ObjectKey::default())? {
         let (_key, change) = found?;
         changes.push(change);
     }
@@ -268,9 +347,99 @@ fn resolve(
         let text = format!("several objects have the id {id}: add the kind, such as trunk or rule");
         return Err(ApiError::invalid(text).with("field", "kind"));
     }
-    let rollback = Rollback::Objects {
-        changes,
-        force: request.force,
-    };
-    Ok((rollback, summary))
+    Ok(changes)
+}
+
+/// Leaves out the projects that were created or closed in between, unless the filter names one.
+fn project_edits(
+    history: &History,
+    filter: &Filter,
+    later: Revision,
+    earlier: Revision,
+    force: bool,
+) -> Result<BTreeMap<ProjectId, ProjectEdit>, ApiError> {
+    let mut edits = BTreeMap::new();
+    for found in history.project_changes(filter, later, earlier, ObjectKey::default())? {
+        let (_key, change) = found?;
+        let undone = change
+            .before
+            .filter(|undone| undone.spec.state != ProjectState::Closed);
+        match (undone.zip(change.after), &filter.id) {
+            (Some((undone, earlier)), _) if undone.spec != earlier.spec => {
+                let rollback = ProjectRollback {
+                    undone,
+                    earlier,
+                    force,
+                };
+                edits.insert(rollback.undone.id, ProjectEdit::Rollback(rollback));
+            }
+            (None, Some(id)) => {
+                let text = format!(
+                    "the project {id} was created or closed after revision {earlier}, and a rollback neither closes nor reopens one: see `tandem history project {id}`"
+                );
+                return Err(ApiError::invalid(text).with("field", "to"));
+            }
+            (Some(_) | None, _) => {}
+        }
+    }
+    Ok(edits)
+}
+
+/// Adds the commands that undo the policy tests and the rule for reservations that a revision has set.
+fn with_settings(
+    objects: Command,
+    history: &History,
+    caller: &Caller,
+    undone: Revision,
+    entry: &Entry,
+    force: bool,
+) -> Result<Command, ApiError> {
+    for event in &entry.envelope.events {
+        // The command of this event makes no other.
+        if let Event::Project(ProjectEvent::ReservationsRequired(is_required)) = event {
+            caller.check(Grant::Operate)?;
+            return Ok(Command::Project(ProjectCommand::RequireReservations(
+                !is_required,
+            )));
+        }
+        if let Event::PolicyTestsSet(tests) = event {
+            let earlier = history.policy_tests_at(Revision(undone.0 - 1))?;
+            let present = history.policy_tests_at(history.revision())?;
+            if !force && present != *tests && present != earlier {
+                return Err(Refusal::Conflict {
+                    other: "policy_tests".to_owned(),
+                    text: "the required policy tests have changed again: force the rollback to discard that change".to_owned(),
+                }
+                .into());
+            }
+            return Ok(Command::All(vec![
+                objects,
+                Command::SetPolicyTests(earlier.to_vec()),
+            ]));
+        }
+    }
+    Ok(objects)
+}
+
+/// The rollbacks of a revision's changes in other projects.
+fn other_parts(entry: Entry, force: bool) -> BTreeMap<ProjectId, Command> {
+    let mut by_project: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (project, Change { id, before, after }) in entry.other_changes {
+        by_project.entry(project).or_default().push(Change {
+            id,
+            before: after,
+            after: before,
+        });
+    }
+    by_project
+        .into_iter()
+        .map(|(project, mut changes)| {
+            // Trunks come before the rules that name them.
+            changes.sort_by(|one, other| one.id.cmp(&other.id));
+            (
+                project,
+                Command::Rollback(Rollback::Objects { changes, force }),
+            )
+        })
+        .collect()
 }

@@ -31,6 +31,7 @@ pub(crate) fn change(event: &KeyEvent) -> wire::ObjectChange {
         id: key.id.to_string(),
         name: key.spec.description.to_string(),
         fields: fields.filter(|field| field.before != field.after).collect(),
+        in_project: None,
     }
 }
 
@@ -44,6 +45,7 @@ fn values(spec: &ApiKeySpec) -> BTreeMap<String, String> {
             json!(spec.expires_at.map(timestamp)),
         ),
         ("signs".to_owned(), json!(spec.signs)),
+        ("all_projects".to_owned(), json!(spec.all_projects)),
     ];
     if let Value::Object(limits) = json!(limits(&spec.limits)) {
         values.extend(

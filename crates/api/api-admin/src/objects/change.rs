@@ -6,12 +6,12 @@ use serde_json::Value;
 use tandem_api_base::messages::url_tokens;
 use tandem_catalog::Object;
 use tandem_control_plane::Vault;
-use tandem_model::PhoneNumber;
+use tandem_model::{PhoneNumber, Project};
 use tandem_wire::admin as wire;
 use tandem_wire::document::{self, child, is_secret};
 
 use super::number_lists;
-use super::to_wire::with_secrets;
+use super::to_wire::{self, with_secrets};
 
 /// Shown in place of a secret.
 const SECRET: &str = "(secret)";
@@ -36,16 +36,7 @@ pub(crate) fn change(
         (Some(before), None) => ("delete", before),
     };
     let [before, after] = [before, after].map(|state| values(vault, state));
-    let paths: BTreeSet<_> = before.keys().chain(after.keys()).collect();
-    let fields: Vec<_> = paths
-        .into_iter()
-        .filter(|path| before.get(*path) != after.get(*path))
-        .map(|path| wire::FieldChange {
-            path: path.clone(),
-            before: shown(&before, path),
-            after: shown(&after, path),
-        })
-        .collect();
+    let fields = changed_fields(&before, &after);
     let id = object.id();
     // Objects can differ in their sealed bytes alone, and then no field has changed.
     (!fields.is_empty()).then(|| wire::ObjectChange {
@@ -54,7 +45,65 @@ pub(crate) fn change(
         id: id.as_str().to_owned(),
         name: object.name().to_owned(),
         fields,
+        in_project: None,
     })
+}
+
+/// As [`change`], for two states of a project.
+pub(crate) fn project_change(
+    before: Option<&Project>,
+    after: Option<&Project>,
+) -> Option<wire::ObjectChange> {
+    let (action, project) = match (before, after) {
+        (None, None) => return None,
+        (Some(_), Some(after)) => ("update", after),
+        (None, Some(after)) => ("create", after),
+        (Some(before), None) => ("delete", before),
+    };
+    let fields = changed_fields(&project_values(before), &project_values(after));
+    (!fields.is_empty()).then(|| wire::ObjectChange {
+        action: action.to_owned(),
+        kind: document::Section::PROJECTS.kind.to_owned(),
+        id: project.id.to_string(),
+        name: project.spec.name.to_string(),
+        fields,
+        in_project: None,
+    })
+}
+
+fn project_values(project: Option<&Project>) -> Values {
+    let mut values = Values::new();
+    let Some(project) = project else {
+        return values;
+    };
+    let rest = project.with_spec(project.spec.with_numbers(Vec::new()));
+    let fields = document::fields(&to_wire::project(&rest));
+    for (name, value) in fields.into_iter().flat_map(|(_, fields)| fields) {
+        flatten(name, value, &mut values);
+    }
+    values.remove("id");
+    if !project.spec.numbers.is_empty() {
+        values.insert("numbers".to_owned(), number_list(&project.spec.numbers));
+    }
+    values
+}
+
+fn changed_fields(before: &Values, after: &Values) -> Vec<wire::FieldChange> {
+    let paths: BTreeSet<_> = before.keys().chain(after.keys()).collect();
+    paths
+        .into_iter()
+        .filter(|path| before.get(*path) != after.get(*path))
+        .map(|path| wire::FieldChange {
+            path: path.clone(),
+            before: shown(before, path),
+            after: shown(after, path),
+        })
+        .collect()
+}
+
+fn number_list(numbers: &[PhoneNumber]) -> String {
+    let texts: Vec<_> = numbers.iter().map(PhoneNumber::as_str).collect();
+    serde_json::to_string(&texts).expect("texts have a JSON form")
 }
 
 fn shown(values: &Values, path: &str) -> String {
@@ -68,11 +117,7 @@ fn values(vault: &Vault, object: Option<&Object>) -> Values {
     let mut values = Values::new();
     let (rest, lists) = object.map(number_lists::split).unzip();
     for (name, list) in lists.unwrap_or_default() {
-        let texts: Vec<_> = list.iter().map(PhoneNumber::as_str).collect();
-        values.insert(
-            name.to_owned(),
-            serde_json::to_string(&texts).expect("texts have a JSON form"),
-        );
+        values.insert(name.to_owned(), number_list(&list));
     }
     let fields = rest.and_then(|rest| {
         let mut message = with_secrets(vault, &rest);

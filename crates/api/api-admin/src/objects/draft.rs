@@ -7,8 +7,9 @@
 //! convert each object; let the catalog *plan* the draft, which validates it and finds its events. Problems are
 //! collected along the way, so that one response reports many.
 
-use std::collections::HashMap;
 use std::collections::hash_map::Entry;
+use std::collections::{BTreeSet, HashMap};
+use std::sync::Arc;
 
 use tandem_api_base::commands::targets;
 use tandem_api_base::{ApiError, Handles};
@@ -25,9 +26,25 @@ use tandem_wire::admin::object::Kind;
 use tandem_wire::document::{Section, child};
 
 use super::change::change;
+use super::deletions::Deletions;
 use super::names::{Names, OUTBOUND_TARGETS};
+use super::parts::{self, DraftPart};
 use super::problems::{position, problem, refused, wrong};
 use super::{from_wire, problems, to_wire};
+
+/// The part of a draft in one project, with its plan.
+pub(crate) struct PlannedPart {
+    /// The catalog that the plan is based on.
+    pub(crate) before: Arc<ProjectCatalog>,
+    pub(crate) draft: Draft,
+    pub(crate) plan: Plan,
+    /// The position in the request of each object of `draft.put`.
+    pub(crate) positions: Vec<usize>,
+    /// The number of deleted objects that the request does not name.
+    pub(crate) pruned: usize,
+    /// Warnings about objects to delete that do not exist.
+    pub(crate) missing: Vec<String>,
+}
 
 /// Reads drafts, and plans their changes.
 #[derive(Clone)]
@@ -44,30 +61,53 @@ impl DraftPlanner {
         }
     }
 
-    /// The catalog as it would be after a draft.
+    /// The catalog as it would be after the changes that a draft makes to its objects.
     ///
     /// # Errors
-    /// As [`Self::plan_draft`].
+    /// As [`Self::plan_part`].
     pub(crate) fn drafted_catalog(
         &self,
         catalog: &ProjectCatalog,
         draft: wire::Draft,
     ) -> Result<ProjectCatalog, ApiError> {
-        Ok(self.plan_draft(catalog, draft)?.1.catalog)
+        let cluster = self.plane.cluster_catalog();
+        let (own, _) = parts::split(draft, catalog.project_id(), cluster.projects());
+        let planned = self.plan_part(Arc::new(catalog.clone()), &cluster, own)?;
+        Ok(planned.plan.catalog)
     }
 
     /// Reads and plans a draft. The time grows with the draft, and with the objects that it prunes, so call it on a blocking thread.
     ///
     /// # Errors
     /// `invalid_argument` with the problems of the draft.
-    pub(crate) fn plan_draft(
+    pub(crate) fn plan_part(
         &self,
-        catalog: &ProjectCatalog,
-        message: wire::Draft,
-    ) -> Result<(Draft, Plan), ApiError> {
-        let cluster = self.plane.cluster_catalog();
-        let reader = DraftReader::new(self.plane.vault(), &self.refused, catalog, &cluster);
-        reader.plan(message).map_err(problems::error)
+        catalog: Arc<ProjectCatalog>,
+        cluster: &ClusterCatalog,
+        part: DraftPart,
+    ) -> Result<PlannedPart, ApiError> {
+        let Deletions { found, missing } = Deletions::find(&catalog, &part.delete)?;
+        let named = found.len();
+        let (positions, objects): (Vec<_>, Vec<_>) = part.objects.into_iter().unzip();
+        let in_request = |index: u32| position(positions[index as usize]);
+        let reader = DraftReader::new(self.plane.vault(), &self.refused, &catalog, cluster);
+        let (draft, plan) = reader
+            .plan(objects, found, part.prune)
+            .map_err(|mut found| {
+                for problem in &mut found {
+                    problem.index = in_request(problem.index);
+                    problem.other_index = problem.other_index.map(in_request);
+                }
+                problems::error(found)
+            })?;
+        Ok(PlannedPart {
+            before: catalog,
+            pruned: draft.delete.len() - named,
+            draft,
+            plan,
+            positions,
+            missing,
+        })
     }
 }
 
@@ -78,12 +118,9 @@ pub fn check_objects(objects: Vec<wire::Object>) -> Vec<wire::Problem> {
     let vault = Vault::from_key(rand::random());
     let refused = RefusedNetworks::default();
     let cluster = ClusterCatalog::default();
-    let draft = wire::Draft {
-        objects,
-        prune: false,
-    };
+    let prune = false;
     DraftReader::new(&vault, &refused, cluster.default_project(), &cluster)
-        .plan(draft)
+        .plan(objects, BTreeSet::new(), prune)
         .err()
         .unwrap_or_default()
 }
@@ -130,8 +167,13 @@ impl<'a> DraftReader<'a> {
         }
     }
 
-    fn plan(mut self, message: wire::Draft) -> Result<(Draft, Plan), Vec<wire::Problem>> {
-        let draft = self.read(message);
+    fn plan(
+        mut self,
+        objects: Vec<wire::Object>,
+        deleted: BTreeSet<ObjectId>,
+        prune: bool,
+    ) -> Result<(Draft, Plan), Vec<wire::Problem>> {
+        let draft = self.read(objects, deleted, prune);
         // Planned even if some objects could not be read, so that one response also has the problems of the others.
         match plan(self.catalog, &draft, now()) {
             Ok(plan) if self.problems.is_empty() => return Ok((draft, plan)),
@@ -149,18 +191,33 @@ impl<'a> DraftReader<'a> {
     }
 
     /// Leaves out the objects with problems.
-    fn read(&mut self, message: wire::Draft) -> Draft {
-        let objects = self.identify(message.objects);
+    fn read(
+        &mut self,
+        objects: Vec<wire::Object>,
+        deleted: BTreeSet<ObjectId>,
+        prune: bool,
+    ) -> Draft {
+        let objects = self.identify(objects);
+        for id in &deleted {
+            if let Some(&index) = self.positions.get(id) {
+                let text = format!(
+                    "{id} is both defined and deleted: leave out the deletion, because the definition replaces the stored object"
+                );
+                self.problems.push(problem(index, &wrong("id", text)));
+            }
+        }
         let mut draft = Draft::default();
-        if message.prune {
+        if prune {
             let stored = self.catalog.objects().map(|stored| stored.id());
             draft.delete = stored
                 .filter(|id| !self.positions.contains_key(id))
                 .collect();
+        } else {
+            draft.delete.extend(deleted.iter().cloned());
         }
-        // Pruning deletes the other objects, so the draft must not refer to them.
-        let kept = (!message.prune).then_some(self.catalog);
-        let mut names = Names::new(self.catalog.project_id(), kept);
+        // The draft must not refer to the objects that it deletes.
+        let kept = (!prune).then_some(self.catalog);
+        let mut names = Names::new(self.catalog.project_id(), kept).without(deleted);
         // All trunks are named before any object is read, so that a reference may precede its trunk in the draft.
         for (id, object) in &objects {
             match &object.kind {
@@ -344,7 +401,7 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
             "outbound_trunk_id".to_owned(),
             Some(&mut account.outbound_trunk_id),
         ),
-        Some(Kind::CountryRoute(_) | Kind::Webhook(_)) | None => return found,
+        Some(Kind::CountryRoute(_) | Kind::Webhook(_) | Kind::Project(_)) | None => return found,
     };
     let outbound = outbound.filter(|id| !id.is_empty());
     found.extend(outbound.map(|id| (OUTBOUND_TARGETS, field, id)));

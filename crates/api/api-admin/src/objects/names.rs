@@ -38,6 +38,8 @@ pub(super) const OUTBOUND_TARGETS: Section = Section {
 pub(super) struct Names<'a> {
     project: ProjectId,
     stored: Option<&'a ProjectCatalog>,
+    /// The stored objects that the draft deletes.
+    deleted: BTreeSet<ObjectId>,
     kinds: HashMap<&'static str, OfKind>,
     suggestions: Cell<usize>,
     /// The operator's carriers, which a draft may refer to, but not define.
@@ -58,6 +60,11 @@ impl<'a> Names<'a> {
             stored,
             ..Self::default()
         }
+    }
+
+    /// Hides stored objects.
+    pub(super) fn without(self, deleted: BTreeSet<ObjectId>) -> Self {
+        Self { deleted, ..self }
     }
 
     pub(super) fn insert(&mut self, id: &ObjectId, name: &str) {
@@ -139,6 +146,10 @@ impl<'a> Names<'a> {
                 let id = id(&account.sip_account_id, &account.user, AccountId::PREFIX)?;
                 AccountId::try_new(id).map(ObjectId::Account)
             }
+            Kind::Project(_) => {
+                let text = "a project is no object of a project: leave it out";
+                return Err(wrong("", text));
+            }
             Kind::CountryRoute(route) => Ok(ObjectId::CountryRoute(destination(&route.country)?)),
             Kind::Webhook(webhook) => {
                 let url = WebhookUrl::try_new(&webhook.url).map_err(|error| wrong("url", error))?;
@@ -188,7 +199,8 @@ impl<'a> Names<'a> {
         self.is_inserted(section, id)
             || self
                 .stored_kinds(section)
-                .any(|(stored, kind)| stored.with_id(kind, id).is_some())
+                .filter_map(|(stored, kind)| stored.with_id(kind, id))
+                .any(|object| !self.deleted.contains(&object.id()))
     }
 
     fn named(&self, section: Section, field: &str, name: &str) -> Result<Option<String>, ApiError> {
@@ -199,6 +211,7 @@ impl<'a> Names<'a> {
         let mut ids = self
             .stored_kinds(section)
             .flat_map(|(stored, kind)| stored.named(kind, name))
+            .filter(|object| !self.deleted.contains(&object.id()))
             .map(|object| object.id().as_str().to_owned())
             .filter(|id| !self.is_inserted(section, id))
             .chain(inserted.into_iter().flatten().cloned());
@@ -219,6 +232,7 @@ impl<'a> Names<'a> {
         let stored: Vec<_> = self
             .stored_kinds(section)
             .flat_map(|(stored, kind)| stored.similarly_named(kind, text))
+            .filter(|object| !self.deleted.contains(&object.id()))
             .filter(|object| !self.is_inserted(section, object.id().as_str()))
             .flat_map(|object| [object.id().as_str().to_owned(), object.name().to_owned()])
             .collect();

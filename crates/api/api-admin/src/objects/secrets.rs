@@ -74,7 +74,8 @@ fn visit(object: &mut wire::Object, mut visit: impl FnMut(&str, &mut String)) {
                 config.egress = egress.and_then(|egress| visit_egress(&egress, &mut visit));
             }
         }
-        Some(Kind::RouteSet(_) | Kind::CountryRoute(_) | Kind::Webhook(_)) | None => {}
+        Some(Kind::RouteSet(_) | Kind::CountryRoute(_) | Kind::Webhook(_) | Kind::Project(_))
+        | None => {}
     }
 }
 

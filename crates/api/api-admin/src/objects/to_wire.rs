@@ -1,8 +1,10 @@
 //! Converts objects to messages that keep every setting.
 
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer};
+use tandem_api_calls::project_message;
 use tandem_catalog::Object;
 use tandem_control_plane::Vault;
+use tandem_model::Project;
 use tandem_settings::{write_rule_options, write_trunk_options};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::object::Kind;
@@ -17,6 +19,18 @@ pub(crate) fn object(vault: &Vault, object: &Object) -> wire::Object {
     let mut message = with_secrets(vault, object);
     secrets::hide(&mut message);
     message
+}
+
+/// A project without its first key, which is no setting.
+pub(crate) fn project(project: &Project) -> wire::Object {
+    let project = wire::Project {
+        first_key: String::new(),
+        ..project_message(project)
+    };
+    wire::Object {
+        kind: Some(Kind::Project(project)),
+        ..wire::Object::default()
+    }
 }
 
 /// An object with its secrets in clear text, which must not leave the node. A webhook's tokens stay hidden.

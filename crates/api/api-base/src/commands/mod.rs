@@ -5,9 +5,9 @@
 
 mod destinations;
 mod repeats;
+mod results;
 pub mod targets;
 
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
@@ -23,6 +23,8 @@ use crate::keys::LimitsByKey;
 use crate::request::Reply;
 use crate::warnings::Warnings;
 use crate::{ApiError, Code};
+
+pub use results::created;
 
 /// The default of how long a request waits for the revision in `Tandem-Wait-Revision`.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
@@ -77,6 +79,15 @@ impl Commands {
         self.check_key_may_change(caller)
     }
 
+    /// Checks that a caller may create and change projects.
+    ///
+    /// # Errors
+    /// As [`Self::check_operator`], but an editor of all projects passes.
+    pub fn check_manages_projects(&self, caller: &Caller) -> Result<(), ApiError> {
+        caller.check_manages_projects()?;
+        self.check_key_may_change(caller)
+    }
+
     /// # Errors
     /// `permission_denied` for a key with `deny_changes`.
     pub fn check_key_may_change(&self, caller: &Caller) -> Result<(), ApiError> {
@@ -121,10 +132,7 @@ impl Commands {
         command: Command,
     ) -> Result<Receipt, ApiError> {
         self.check_key_may_change(&context.caller)?;
-        targets::check(&command, &self.plane.catalog(), &self.refused)?;
-        destinations::check(&command, &self.plane, &self.refused)?;
-        self.endpoints
-            .check_command(&command, &self.plane.catalog())?;
+        self.check_addresses(&command, &self.plane)?;
         let begun = Instant::now();
         let request = Request {
             actor: context.actor(),
@@ -133,7 +141,11 @@ impl Commands {
             expected_revision: context.expected_revision,
             event_id: context.event_id.clone(),
         };
-        let receipt = self.plane.request(request).await;
+        let receipt = match context.digest.get() {
+            // Boxed, because every method that writes contains this future.
+            Some(digest) => Box::pin(self.plane.request_once(request, digest)).await,
+            None => self.plane.request(request).await,
+        };
         let outcome = match &receipt {
             Ok(_) => "recorded",
             Err(
@@ -153,6 +165,19 @@ impl Commands {
             context.is_decided.store(true, Ordering::Relaxed);
         }
         Ok(receipt?)
+    }
+
+    /// Checks the servers that a command names, in the project of `plane`.
+    fn check_addresses(&self, command: &Command, plane: &ControlPlane) -> Result<(), ApiError> {
+        if let Command::Transaction(transaction) = command {
+            for (project, part) in &transaction.parts {
+                self.check_addresses(part, &plane.of_project(*project))?;
+            }
+            return self.check_addresses(&transaction.own, plane);
+        }
+        targets::check(command, &plane.catalog(), &self.refused)?;
+        destinations::check(command, plane, &self.refused)?;
+        self.endpoints.check_command(command, &plane.catalog())
     }
 
     /// Serves a write on this node, if it can decide it.
@@ -212,22 +237,30 @@ impl Commands {
     /// Waits until this node has applied the revision that the request names.
     ///
     /// # Errors
-    /// `unavailable` with both revisions, after the time limit.
+    /// `unavailable` with both revisions: after the time limit, or at once if this node is isolated.
     pub async fn wait_for_revision(&self, context: &Context) -> Result<(), ApiError> {
         // Anonymous requests are refused anyway, so they need not wait.
         let wanted = context.wait_revision.filter(|_| context.caller.is_known());
         let Some(wanted) = wanted else {
             return Ok(());
         };
-        self.plane
-            .wait_for(wanted, self.wait_timeout)
-            .await
-            .map_err(|behind| {
-                ApiError::new(Code::Unavailable, behind.to_string())
-                    .with("reason", "behind")
-                    .with("wait_revision", behind.wanted.to_string())
-                    .with("revision", behind.at.to_string())
-            })
+        let max_wait = if self.plane.is_isolated() {
+            Duration::ZERO
+        } else {
+            self.wait_timeout
+        };
+        let Err(behind) = self.plane.wait_for(wanted, max_wait).await else {
+            return Ok(());
+        };
+        let mut error = ApiError::new(Code::Unavailable, behind.to_string())
+            .with("reason", "behind")
+            .with("wait_revision", behind.wanted.to_string())
+            .with("revision", behind.at.to_string());
+        if self.plane.is_isolated() {
+            error.message += ", and hears no leader that has a majority of the voters";
+            error = error.with("isolated", "true");
+        }
+        Err(error)
     }
 }
 
@@ -236,15 +269,4 @@ fn updated_rule(command: &Command) -> Option<ObjectId> {
         return None;
     };
     Some(ObjectId::DispatchRule(id.clone()))
-}
-
-/// The object that a command has recorded, or the stored one if the command changed nothing.
-pub fn recorded_or_stored<T>(
-    receipt: &Receipt,
-    of_event: impl Fn(&Event) -> Option<&Arc<T>>,
-    stored: Option<Arc<T>>,
-) -> Option<Arc<T>> {
-    // The last event of a transaction has the final state.
-    let decided = receipt.envelope.events.iter().rev().find_map(of_event);
-    decided.cloned().or(stored)
 }

@@ -14,17 +14,13 @@ pub(super) fn update(
     settings: wire::ProjectSettings,
     operator: &ProjectCatalog,
 ) -> Result<ProjectUpdate, ApiError> {
-    let numbers = |list: wire::ProjectValues| {
-        list.values
-            .iter()
-            .map(|number| PhoneNumber::new(number))
-            .collect()
-    };
     Ok(ProjectUpdate {
         name: settings.name.map(Into::into),
         state: settings.state.as_deref().map(state).transpose()?,
         domain: settings.domain.map(Into::into),
-        numbers: settings.numbers.map(numbers),
+        numbers: settings.numbers.map(|list| numbers(&list.values)),
+        removed_numbers: Vec::new(),
+        added_numbers: Vec::new(),
         carriers: settings
             .carriers
             .map(|list| carriers(&list.values, operator))
@@ -40,8 +36,62 @@ pub(super) fn update(
     })
 }
 
+/// The update that gives a project exactly the settings of a message, except that an empty `state` keeps the stored one.
+/// Otherwise each deployment of a file would end a suspension.
+///
+/// # Errors
+/// `invalid_argument` with the field.
+pub fn replacement(
+    project: wire::Project,
+    operator: &ProjectCatalog,
+) -> Result<ProjectUpdate, ApiError> {
+    let given = |text: String| Some(text).filter(|text| !text.is_empty());
+    let list = |values| Some(wire::ProjectValues { values });
+    let settings = wire::ProjectSettings {
+        name: Some(project.name),
+        state: given(project.state),
+        domain: Some(project.domain),
+        numbers: list(project.numbers),
+        carriers: list(project.carriers),
+        own_trunks: given(project.own_trunks),
+        transcription: given(project.transcription),
+        speech_server: given(project.speech_server),
+        regions: list(project.regions),
+        limits: Some(with_defaults(&project.limits.unwrap_or_default())),
+    };
+    let mut update = update(settings, operator)?;
+    update.own_trunks.get_or_insert_default();
+    update.transcription.get_or_insert_default();
+    update.speech_server.get_or_insert_default();
+    Ok(update)
+}
+
+/// The update that adds and removes numbers.
+///
+/// # Errors
+/// `invalid_argument` if it has none, because a mistyped field of JSON would otherwise look like a success.
+pub fn numbers_update(change: &wire::ProjectNumbers) -> Result<ProjectUpdate, ApiError> {
+    if change.add.is_empty() && change.remove.is_empty() {
+        let text = "the change of numbers is empty: set add or remove";
+        return Err(ApiError::invalid(text).with("field", "add"));
+    }
+    Ok(ProjectUpdate {
+        added_numbers: numbers(&change.add),
+        removed_numbers: numbers(&change.remove),
+        ..ProjectUpdate::default()
+    })
+}
+
+fn numbers(texts: &[String]) -> Vec<PhoneNumber> {
+    texts.iter().map(|text| PhoneNumber::new(text)).collect()
+}
+
 macro_rules! limits_from_wire {
-    ($($name:ident $path:tt $details:tt)+) => {
+    ($($name:ident $path:tt ($default:literal, $label:literal, $text:literal))+) => {
+        fn with_defaults(limits: &wire::ProjectLimits) -> wire::ProjectLimits {
+            wire::ProjectLimits { $($name: limits.$name.or(Some($default))),+ }
+        }
+
         fn limits(limits: &wire::ProjectLimits) -> LimitsUpdate {
             LimitsUpdate { $($name: limits.$name),+ }
         }

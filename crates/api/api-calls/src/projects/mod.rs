@@ -1,6 +1,6 @@
 //! The methods with which the operator manages projects, and with which a project reads its own limits and usage.
 
-mod from_wire;
+pub(crate) mod from_wire;
 pub(crate) mod to_wire;
 mod usage;
 
@@ -18,7 +18,7 @@ use tandem_api_base::projects::check_default;
 use tandem_api_base::rooms::check_own_rooms;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome, project_name};
 use tandem_call_store::{CallStore, Period};
-use tandem_catalog::{Command, Event, ProjectCommand, ProjectEvent};
+use tandem_catalog::{Command, ProjectCommand};
 use tandem_control_plane::{ControlPlane, Receipt, StoredKeys};
 use tandem_model::{ApiKeyForm, Project, ProjectId, Role};
 use tandem_rooms::Cluster;
@@ -116,13 +116,42 @@ impl ProjectService {
         ))
     }
 
+    /// Adds and removes reserved numbers.
+    ///
+    /// # Errors
+    /// As [`Self::update_project`].
+    pub async fn update_project_numbers(
+        &self,
+        context: &Context,
+        request: wire::ProjectNumbers,
+    ) -> Outcome<wire::UpdateProjectNumbersResponse> {
+        self.check_operator(context)?;
+        let id = self.id_to_change(context, &request.project).await?;
+        let update = from_wire::numbers_update(&request)?;
+        let receipt = self
+            .execute(context, ProjectCommand::Update(id, Box::new(update)))
+            .await?;
+        let project = recorded(&receipt).cloned().or_else(|| self.visible(id));
+        let count = project
+            .ok_or_else(ApiError::unknown_project)?
+            .spec
+            .numbers
+            .len();
+        let message = wire::UpdateProjectNumbersResponse {
+            id: id.to_string(),
+            number_count: u32::try_from(count).unwrap_or(u32::MAX),
+        };
+        Ok(Answer::at(receipt.revision, message))
+    }
+
     /// `RequireReservations`: sets whether projects may list only the numbers that are reserved for them.
     pub async fn require_reservations(
         &self,
         context: &Context,
         request: wire::RequireReservationsRequest,
     ) -> Outcome<wire::RequireReservationsResponse> {
-        self.check_operator(context)?;
+        check_default(&context.caller)?;
+        self.commands.check_operator(&context.caller)?;
         let receipt = self
             .execute(
                 context,
@@ -230,7 +259,7 @@ impl ProjectService {
 
     fn check_operator(&self, context: &Context) -> Result<(), ApiError> {
         check_default(&context.caller)?;
-        self.commands.check_operator(&context.caller)
+        self.commands.check_manages_projects(&context.caller)
     }
 
     async fn execute(
@@ -268,10 +297,7 @@ impl ProjectService {
 }
 
 fn recorded(receipt: &Receipt) -> Option<&Arc<Project>> {
-    let Event::Project(ProjectEvent::Set(project)) = receipt.envelope.events.first()? else {
-        return None;
-    };
-    Some(project)
+    receipt.envelope.events.first()?.project()
 }
 
 fn secret_not_shown(id: ProjectId) -> ApiError {

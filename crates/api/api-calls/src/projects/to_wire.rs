@@ -18,7 +18,9 @@ const FIRST_LIMITS: [&str; 8] = [
     "objects",
 ];
 
-pub(super) fn project(project: &Project) -> wire::Project {
+/// A project with all its settings.
+#[must_use]
+pub fn project(project: &Project) -> wire::Project {
     let spec = &project.spec;
     wire::Project {
         id: project.id.to_string(),
@@ -74,7 +76,7 @@ fn recorded_settings(changed: &Project) -> Map<String, Value> {
     settings
 }
 
-/// The entry of the history. It has all settings after the change, because the event does not have the former ones.
+/// An event with all settings after the change. The hashes of an exported history cover this form, so it must not change.
 pub fn change(event: &ProjectEvent) -> wire::ObjectChange {
     match event {
         ProjectEvent::Set(changed) => {
@@ -100,6 +102,7 @@ pub fn change(event: &ProjectEvent) -> wire::ObjectChange {
                     .into_iter()
                     .filter_map(|path| Some(field(path, shown.get(path)?)))
                     .collect(),
+                in_project: None,
             }
         }
         ProjectEvent::ReservationsRequired(is_required) => wire::ObjectChange {

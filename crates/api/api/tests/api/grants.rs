@@ -127,6 +127,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "CreateKey",
             "CreateProject",
             "UpdateProject",
+            "UpdateProjectNumbers",
             "RequireReservations",
             "UpdateKey",
             "RevokeKey",
@@ -330,12 +331,23 @@ fn tokens() -> Vec<(&'static str, Value)> {
 }
 
 async fn send(servers: &Servers, method: Method, path: &str, bearer: &str) -> Reply {
+    send_in(servers, "", method, path, bearer).await
+}
+
+async fn send_in(
+    servers: &Servers,
+    project: &str,
+    method: Method,
+    path: &str,
+    bearer: &str,
+) -> Reply {
     let body = json!({
         "room": "r", "room_name": "r", "destination_room": "d", "identity": "i", "participant_identity": "i",
     });
     let headers = [
         ("content-type", "application/json"),
         ("authorization", bearer),
+        ("tandem-project", project),
     ];
     servers.send(method, path, &headers, body.to_string()).await
 }
@@ -442,6 +454,64 @@ async fn roles_hold_for_forwarded_requests() {
         applied.await.expect("the follower has the key");
         assert_eq!(faults_for_role(follower, &key, role).await, [""; 0]);
     }
+    nodes.stop_all().await;
+}
+
+/// Such a key has in a customer's project what that project's own key of its role has. In the default project, an editor
+/// also manages projects. The requests enter at a follower, so that the leader must find the key's projects by itself.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_method_against_keys_for_all_projects() {
+    let nodes = Nodes::start(2).await;
+    let leader = &nodes.at(nodes.leader().expect("a leader")).servers;
+    let follower = &nodes.at(nodes.follower()).servers;
+    nodes.report_releases();
+    let created = leader.post("tandem.admin.v1.Admin/CreateProject", "{}");
+    let project = created.await.json()["project"]["id"].take();
+    let project = project.as_str().expect("an id");
+    let mut wrong = Vec::new();
+    for role in [Role::Viewer, Role::Application, Role::Editor] {
+        let key = Key::for_all_projects(leader, role).await;
+        let applied = follower.plane.wait_for(leader.plane.revision(), TIMEOUT);
+        applied.await.expect("the follower has the key");
+        let bearer = key.with_all_grants();
+        for (service, name) in rpc_names() {
+            let needs = Needs::of(name).expect("a row");
+            let manages_projects =
+                ["CreateProject", "UpdateProject", "UpdateProjectNumbers"].contains(&name);
+            let path = format!("/twirp/{service}/{name}");
+            let reply = send(follower, Method::POST, &path, &bearer).await;
+            let own_needs = if manages_projects {
+                Needs::Change
+            } else {
+                needs
+            };
+            wrong.extend(
+                fault_for_role(&reply, own_needs, role).map(|fault| format!("{name} {fault}")),
+            );
+
+            let reply = send_in(follower, project, Method::POST, &path, &bearer).await;
+            let is_of_cluster = reply.text().contains("operator-only");
+            let is_unknown = reply.text().contains("there is no project");
+            if is_unknown || (!is_of_cluster && fault_for_role(&reply, needs, role).is_some()) {
+                wrong.push(format!("{name} in a project for {role}: {}", reply.text()));
+            }
+        }
+        for (path, needs) in DOWNLOADS {
+            let reply = send(follower, Method::GET, path, &bearer).await;
+            wrong
+                .extend(fault_for_role(&reply, needs, role).map(|fault| format!("{path} {fault}")));
+        }
+        // A token for one room stays in the key's own project.
+        let guest = key.bearer(json!({"video": {"roomAdmin": true, "room": "r"}}));
+        let path = "/twirp/livekit.RoomService/ListParticipants";
+        let reply = send_in(follower, project, Method::POST, path, &guest).await;
+        assert!(
+            reply.text().contains("there is no project"),
+            "{}",
+            reply.text()
+        );
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
     nodes.stop_all().await;
 }
 

@@ -127,6 +127,7 @@ async fn large_export_fits_a_default_grpc_client() {
         .expect("connects");
     let mut export = async |page_token| {
         let mut request = tonic::Request::new(ExportRequest {
+            include_projects: false,
             limit: 0,
             page_token,
         });

@@ -312,6 +312,277 @@ pub struct SetMessageWaitingRequest {
     #[prost(message, optional, tag = "2")]
     pub messages: ::core::option::Option<MessageCounts>,
 }
+/// A project. Its API keys reach only its own trunks, rules, rooms, calls and recordings.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Project {
+    /// Such as "p-k3x9".
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// "active", "suspended" or "closed".
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+    /// The SIP domain of its phones. Any domain whose first label is the id works too.
+    #[prost(string, tag = "4")]
+    pub domain: ::prost::alloc::string::String,
+    /// Numbers, prefixes ("+4930\*") and ranges ("+4930100..+4930149") that are reserved for it.
+    #[prost(string, repeated, tag = "5")]
+    pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The ids of the operator's inbound trunks, outbound trunks and route sets that it may use with its reserved numbers.
+    #[prost(string, repeated, tag = "6")]
+    pub carriers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether it may use trunks of its own: "allowed" (the default; but not to the operator's carriers), "forbidden", or
+    /// "operator-carriers" (also to those).
+    #[prost(string, tag = "20")]
+    pub own_trunks: ::prost::alloc::string::String,
+    /// Whether its calls may use the speech recogniser: "allowed" (the default) or "forbidden".
+    #[prost(string, tag = "21")]
+    pub transcription: ::prost::alloc::string::String,
+    /// Whether its texts may go to a speech server: "allowed" (the default), or "forbidden" for only the built-in voice.
+    #[prost(string, tag = "22")]
+    pub speech_server: ::prost::alloc::string::String,
+    /// The regions that its calls never leave. Empty for all.
+    #[prost(string, repeated, tag = "7")]
+    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "8")]
+    pub limits: ::core::option::Option<ProjectLimits>,
+    /// The API key that was created with it. Twilio's API uses this as the account's SID.
+    #[prost(string, tag = "9")]
+    pub first_key: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "10")]
+    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(message, optional, tag = "11")]
+    pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
+}
+/// The limits of a project. 0 means no limit. In a request, an absent field keeps its value or its default.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectLimits {
+    /// Calls of both directions that begin in a day (UTC), in the whole cluster. Default: 0.
+    #[prost(uint32, optional, tag = "1")]
+    pub calls_per_day: ::core::option::Option<u32>,
+    /// Default: 0.
+    #[prost(uint32, optional, tag = "2")]
+    pub minutes_per_day: ::core::option::Option<u32>,
+    /// Calls that ring or talk. Default: 0.
+    #[prost(uint32, optional, tag = "3")]
+    pub concurrent_calls: ::core::option::Option<u32>,
+    /// Default: 0.
+    #[prost(uint32, optional, tag = "4")]
+    pub calls_per_second: ::core::option::Option<u32>,
+    /// Requests of all its keys to each node. Default: 1,000.
+    #[prost(uint32, optional, tag = "5")]
+    pub requests_per_second: ::core::option::Option<u32>,
+    /// Open rooms, beyond which clients open no more. Default: 1,000.
+    #[prost(uint32, optional, tag = "6")]
+    pub rooms: ::core::option::Option<u32>,
+    /// Connected agent workers. Default: 100.
+    #[prost(uint32, optional, tag = "7")]
+    pub workers: ::core::option::Option<u32>,
+    /// Trunks, route sets, rules, country routes, webhooks and accounts. Default: 10,000.
+    #[prost(uint32, optional, tag = "8")]
+    pub objects: ::core::option::Option<u32>,
+    /// Size of all its objects and policy tests. Default: 16.
+    #[prost(uint32, optional, tag = "9")]
+    pub object_megabytes: ::core::option::Option<u32>,
+    /// Size of the changes that it adds to the log in a day (UTC). Default: 50.
+    #[prost(uint32, optional, tag = "10")]
+    pub log_megabytes_per_day: ::core::option::Option<u32>,
+    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 30,000.
+    #[prost(uint32, optional, tag = "11")]
+    pub rule_work: ::core::option::Option<u32>,
+    /// Size of its webhooks that wait for delivery, at each node. Default: 32.
+    #[prost(uint32, optional, tag = "12")]
+    pub webhook_megabytes: ::core::option::Option<u32>,
+    /// Size of the metadata and attributes in its rooms, at each node. Default: 32.
+    #[prost(uint32, optional, tag = "13")]
+    pub metadata_megabytes: ::core::option::Option<u32>,
+    /// Recordings that run at once, at each node. Default: 100.
+    #[prost(uint32, optional, tag = "14")]
+    pub concurrent_recordings: ::core::option::Option<u32>,
+    /// Size of its recordings on the disk of each node. Default: 50,000.
+    #[prost(uint32, optional, tag = "15")]
+    pub recording_megabytes: ::core::option::Option<u32>,
+    /// Minutes of audio that the speech recogniser transcribes in a day (UTC), in the whole cluster. Default: 0.
+    #[prost(uint32, optional, tag = "16")]
+    pub transcription_minutes_per_day: ::core::option::Option<u32>,
+    /// Characters that speech servers speak in a day (UTC), in the whole cluster. Default: 0.
+    #[prost(uint32, optional, tag = "17")]
+    pub speech_characters_per_day: ::core::option::Option<u32>,
+}
+/// The settings that a request sets, as in Project. An absent field keeps its value or its default.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectSettings {
+    /// At most 64 characters.
+    #[prost(string, optional, tag = "1")]
+    pub name: ::core::option::Option<::prost::alloc::string::String>,
+    /// "closed" is final: it revokes the project's keys, and deletes its objects.
+    #[prost(string, optional, tag = "2")]
+    pub state: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "3")]
+    pub domain: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "4")]
+    pub numbers: ::core::option::Option<ProjectValues>,
+    /// Ids or names.
+    #[prost(message, optional, tag = "5")]
+    pub carriers: ::core::option::Option<ProjectValues>,
+    #[prost(string, optional, tag = "8")]
+    pub own_trunks: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "9")]
+    pub transcription: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(string, optional, tag = "10")]
+    pub speech_server: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "6")]
+    pub regions: ::core::option::Option<ProjectValues>,
+    #[prost(message, optional, tag = "7")]
+    pub limits: ::core::option::Option<ProjectLimits>,
+}
+/// A list that replaces the stored one.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectValues {
+    #[prost(string, repeated, tag = "1")]
+    pub values: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateProjectRequest {
+    #[prost(message, optional, tag = "1")]
+    pub settings: ::core::option::Option<ProjectSettings>,
+    /// Gives the first key the form of Twilio's account SIDs.
+    #[prost(bool, tag = "2")]
+    pub twilio_form: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateProjectResponse {
+    #[prost(message, optional, tag = "1")]
+    pub project: ::core::option::Option<Project>,
+    /// The secret of project.first_key, which has the role editor.
+    #[prost(string, tag = "2")]
+    pub secret: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateProjectRequest {
+    /// The project's id or name.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub settings: ::core::option::Option<ProjectSettings>,
+}
+/// A change of a project's reserved numbers, prefixes and ranges.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectNumbers {
+    /// The project's id or name.
+    #[prost(string, tag = "1")]
+    pub project: ::prost::alloc::string::String,
+    /// Appended to the list, unless it has them.
+    #[prost(string, repeated, tag = "2")]
+    pub add: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Removed first. An entry that the list does not have is skipped, unless a prefix or range of the list covers it.
+    #[prost(string, repeated, tag = "3")]
+    pub remove: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateProjectNumbersResponse {
+    /// The project's id.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The length of its list after the change.
+    #[prost(uint32, tag = "2")]
+    pub number_count: u32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetProjectRequest {
+    /// The project's id or name. Empty for the project of the request.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListProjectsRequest {
+    /// The most items in a page. 0 for as many as fit.
+    #[prost(uint32, tag = "1")]
+    pub limit: u32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListProjectsResponse {
+    /// By ascending id.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<Project>,
+    /// Empty after the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// Whether projects may list only the numbers that are reserved for them.
+    #[prost(bool, tag = "3")]
+    pub reservations_required: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RequireReservationsRequest {
+    #[prost(bool, tag = "1")]
+    pub required: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RequireReservationsResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetProjectUsageRequest {
+    /// Empty for the project of the request, which may be "default".
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// A month in UTC, such as "2026-11". Empty for the present one.
+    #[prost(string, tag = "2")]
+    pub month: ::prost::alloc::string::String,
+}
+/// The ended calls of a project that began in one month.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProjectUsage {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub month: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub inbound: ::core::option::Option<DirectionUsage>,
+    #[prost(message, optional, tag = "4")]
+    pub outbound: ::core::option::Option<DirectionUsage>,
+    /// Why the figures may be too low. Bill only when this is empty.
+    #[prost(string, repeated, tag = "5")]
+    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Calls over trunks that the operator has lent. This and the next three parts add up to `inbound` and `outbound`.
+    #[prost(message, optional, tag = "6")]
+    pub lent_carriers: ::core::option::Option<UsagePart>,
+    /// Calls over the project's own trunks.
+    #[prost(message, optional, tag = "7")]
+    pub own_carriers: ::core::option::Option<UsagePart>,
+    /// Calls from and to the project's phones, without a carrier. A call between two phones counts once in each direction.
+    #[prost(message, optional, tag = "8")]
+    pub extensions: ::core::option::Option<UsagePart>,
+    /// Calls that a node with release 0.2.0 has counted, which does not tell the three kinds apart.
+    #[prost(message, optional, tag = "9")]
+    pub unclassified: ::core::option::Option<UsagePart>,
+    /// The audio that the speech recogniser has transcribed for its calls, rounded up to a whole second.
+    #[prost(uint64, tag = "10")]
+    pub transcription_seconds: u64,
+    /// The characters that speech servers have spoken for its calls. Cached texts and the built-in voice do not count.
+    #[prost(uint64, tag = "11")]
+    pub speech_characters: u64,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UsagePart {
+    #[prost(message, optional, tag = "1")]
+    pub inbound: ::core::option::Option<DirectionUsage>,
+    #[prost(message, optional, tag = "2")]
+    pub outbound: ::core::option::Option<DirectionUsage>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DirectionUsage {
+    /// Answered calls.
+    #[prost(uint64, tag = "1")]
+    pub calls: u64,
+    /// The time between their answers and their ends.
+    #[prost(uint64, tag = "2")]
+    pub seconds: u64,
+    /// The same, rounded up to whole minutes for each call.
+    #[prost(uint64, tag = "3")]
+    pub minutes: u64,
+}
 /// Chooses the outbound trunks of a call: by the longest prefix of the called number, then by priority and weight.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RouteSet {
@@ -491,7 +762,10 @@ pub struct Object {
     /// Only with a dispatch rule.
     #[prost(message, optional, tag = "7")]
     pub rule_options: ::core::option::Option<RuleOptions>,
-    #[prost(oneof = "object::Kind", tags = "1, 2, 3, 4, 5, 8, 90")]
+    /// Only in a draft: the id or name of the object's project, if that is not the project of the request.
+    #[prost(string, optional, tag = "10")]
+    pub in_project: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(oneof = "object::Kind", tags = "1, 2, 3, 4, 5, 8, 90, 9")]
     pub kind: ::core::option::Option<object::Kind>,
 }
 /// Nested message and enum types in `Object`.
@@ -512,6 +786,9 @@ pub mod object {
         Account(super::SipAccountInfo),
         #[prost(message, tag = "90")]
         RouteSet(super::RouteSet),
+        /// Only in the default project, and without `first_key`. In a draft, an empty `state` keeps the stored one.
+        #[prost(message, tag = "9")]
+        Project(super::Project),
     }
 }
 /// The settings of a trunk that LiveKit's messages do not have.
@@ -647,7 +924,7 @@ pub struct ObjectChange {
     /// "erase" for "recording" and "calls".
     #[prost(string, tag = "1")]
     pub action: ::prost::alloc::string::String,
-    /// "inbound_trunk", "outbound_trunk", "route_set", "dispatch_rule", "account", "country_route" or "webhook".
+    /// "inbound_trunk", "outbound_trunk", "route_set", "dispatch_rule", "account", "country_route", "webhook" or "project".
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
@@ -657,6 +934,9 @@ pub struct ObjectChange {
     /// The fields that differ. For a created or deleted object, all fields that are set.
     #[prost(message, repeated, tag = "5")]
     pub fields: ::prost::alloc::vec::Vec<FieldChange>,
+    /// The id of the object's project, if the change was requested in another one.
+    #[prost(string, optional, tag = "6")]
+    pub in_project: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FieldChange {
@@ -732,13 +1012,34 @@ pub struct PolicyExpectation {
     pub target: ::prost::alloc::string::String,
 }
 /// The wanted state of objects. Each replaces the stored object with its id or, without an id, with its name.
+///
+/// A draft of the default project can also change projects, and objects in them. That needs the rights of UpdateProject, and a key
+/// that may act in those projects. Methods other than Apply assume only the changes of their own project's objects.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Draft {
     #[prost(message, repeated, tag = "1")]
     pub objects: ::prost::alloc::vec::Vec<Object>,
-    /// Deletes all other objects.
+    /// Deletes all other objects of the request's project. It never closes a project.
     #[prost(bool, tag = "2")]
     pub prune: bool,
+    /// An object that does not exist gives a warning.
+    #[prost(message, repeated, tag = "3")]
+    pub delete: ::prost::alloc::vec::Vec<Deletion>,
+    #[prost(message, repeated, tag = "4")]
+    pub project_numbers: ::prost::alloc::vec::Vec<ProjectNumbers>,
+}
+/// An object to delete.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Deletion {
+    /// "inbound_trunk", "outbound_trunk", "route_set", "dispatch_rule", "account", "country_route" or "webhook".
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// Its id or its name; the country of a route.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The id or name of its project. Empty for the project of the request.
+    #[prost(string, tag = "3")]
+    pub project: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ApplyRequest {
@@ -800,6 +1101,9 @@ pub struct ExportRequest {
     /// `next_page_token` of the previous page.
     #[prost(string, tag = "2")]
     pub page_token: ::prost::alloc::string::String,
+    /// In the default project, appends the projects that are not closed.
+    #[prost(bool, tag = "3")]
+    pub include_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExportResponse {
@@ -1045,6 +1349,9 @@ pub struct ListNumbersRequest {
     /// Only the numbers that contain these digits, and the blocks that contain this number.
     #[prost(string, tag = "4")]
     pub search: ::prost::alloc::string::String,
+    /// Lists the numbers of all projects, ordered by project. Only for keys that act in all projects.
+    #[prost(bool, tag = "5")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListNumbersResponse {
@@ -1080,6 +1387,12 @@ pub struct NumberRouting {
     /// Whether another project has the number, and routes its calls. The item then has neither rules nor a reason.
     #[prost(bool, tag = "7")]
     pub is_in_other_project: bool,
+    /// The id of the project that routes these calls, or "default". Only set with `all_projects`.
+    #[prost(string, optional, tag = "8")]
+    pub project: ::core::option::Option<::prost::alloc::string::String>,
+    /// If other trunks have the number too: the first 20 `allowed_addresses` of this one. The source of a call chooses among them.
+    #[prost(string, repeated, tag = "20")]
+    pub sources: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A rule that takes calls to a number.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1588,7 +1901,7 @@ pub struct ListHistoryRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
     /// Only changes of this kind: "inbound_trunk", "outbound_trunk", "trunk" for both, "dispatch_rule", "account",
-    /// "route_set", "country_route" or "webhook". Empty for all.
+    /// "route_set", "country_route", "webhook" or "project". Empty for all.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     /// Only revisions after this point. Empty for all that are kept.
@@ -1608,9 +1921,13 @@ pub struct ListHistoryRequest {
     /// Returns all changes of each entry, and not only the first 100.
     #[prost(bool, tag = "8")]
     pub all_changes: bool,
-    /// Includes the changes of all projects. Only for admins of the default project, and not together with `id`.
+    /// Includes the changes of all projects. Only for keys that act in all projects, and not together with `id`.
     #[prost(bool, tag = "9")]
     pub all_projects: bool,
+    /// Shows the changes of projects and of required tests like those of rules: the fields that differ, with their former values.
+    /// Otherwise they have all settings after the change, which is the form that the hashes of an exported history cover.
+    #[prost(bool, tag = "10")]
+    pub former_values: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListHistoryResponse {
@@ -1660,6 +1977,9 @@ pub struct HistoryEntry {
     /// The id of the project in which the change was made, or "default". Only set with `all_projects`.
     #[prost(string, optional, tag = "11")]
     pub project: ::core::option::Option<::prost::alloc::string::String>,
+    /// The number of other projects whose objects the revision changes too. `all_projects` shows these changes.
+    #[prost(uint32, optional, tag = "12")]
+    pub other_projects: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetObjectsRequest {
@@ -1675,6 +1995,9 @@ pub struct GetObjectsRequest {
     pub limit: u32,
     #[prost(string, tag = "5")]
     pub page_token: ::prost::alloc::string::String,
+    /// As in ExportRequest. A request with `id` or `kind` needs no such field.
+    #[prost(bool, tag = "6")]
+    pub include_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GetObjectsResponse {
@@ -1718,12 +2041,15 @@ pub struct DiffResponse {
     pub to_revision: u64,
 }
 /// Needs `to`, `undo` or `id`. With `id` alone, the last change of that object is undone.
+///
+/// Projects change only for a key that may call UpdateProject, and are never closed or reopened.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RollbackRequest {
     /// Restores the state at this point.
     #[prost(string, tag = "1")]
     pub to: ::prost::alloc::string::String,
-    /// Undoes the changes of this revision, and keeps later ones.
+    /// Undoes the changes of this revision, and keeps later ones. In the default project, that includes its changes in other projects.
+    /// Fails with the reason "irreversible" for a revision that cannot be undone.
     #[prost(uint64, tag = "2")]
     pub undo: u64,
     /// Limit the rollback, as in ListHistoryRequest.
@@ -1897,6 +2223,9 @@ pub struct Key {
     /// Only in ListKeys: the nodes that sign with this key unless a call has a key of its own.
     #[prost(uint64, repeated, tag = "13")]
     pub signing_at_nodes: ::prost::alloc::vec::Vec<u64>,
+    /// The key acts in every project with its role. A key of the default project with the role admin does so anyway.
+    #[prost(bool, tag = "14")]
+    pub all_projects: bool,
 }
 /// The limits of an API key, as in the section api.key_limits of the configuration. 0 means no limit.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1907,7 +2236,8 @@ pub struct KeyLimits {
     /// Ids of trunks and route sets, and "accounts" for registered phones. Empty allows all, and trunks inside requests.
     #[prost(string, repeated, tag = "2")]
     pub allowed_trunks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Refuses all changes of the catalog and the cluster, and backups.
+    /// Refuses all changes of the catalog and the cluster, and backups. The key can still place and end calls: a key that only
+    /// reads has the role "viewer".
     #[prost(bool, tag = "3")]
     pub deny_changes: bool,
     /// The four limits of calls count in the whole cluster.
@@ -1946,6 +2276,9 @@ pub struct CreateKeyRequest {
     /// Give the key the form of Twilio's account SIDs, AC and 32 hexadecimal digits, which some of its clients insist on.
     #[prost(bool, tag = "6")]
     pub twilio_form: bool,
+    /// Lets the key act in every project with its role. Only for keys of the default project.
+    #[prost(bool, tag = "7")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CreateKeyResponse {
@@ -1997,6 +2330,8 @@ pub struct UpdateKeyRequest {
     pub never_expires: bool,
     #[prost(bool, optional, tag = "7")]
     pub signs: ::core::option::Option<bool>,
+    #[prost(bool, optional, tag = "8")]
+    pub all_projects: ::core::option::Option<bool>,
 }
 /// The fields of KeyLimits. Absent ones keep their values.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2044,255 +2379,6 @@ pub struct GetLeaderRevisionResponse {
     /// Has all changes that were acknowledged before the request.
     #[prost(uint64, tag = "1")]
     pub revision: u64,
-}
-/// A project. Its API keys reach only its own trunks, rules, rooms, calls and recordings.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Project {
-    /// Such as "p-k3x9".
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub name: ::prost::alloc::string::String,
-    /// "active", "suspended" or "closed".
-    #[prost(string, tag = "3")]
-    pub state: ::prost::alloc::string::String,
-    /// The SIP domain of its phones. Any domain whose first label is the id works too.
-    #[prost(string, tag = "4")]
-    pub domain: ::prost::alloc::string::String,
-    /// Numbers, prefixes ("+4930\*") and ranges ("+4930100..+4930149") that are reserved for it.
-    #[prost(string, repeated, tag = "5")]
-    pub numbers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The ids of the operator's inbound trunks, outbound trunks and route sets that it may use with its reserved numbers.
-    #[prost(string, repeated, tag = "6")]
-    pub carriers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether it may use trunks of its own: "allowed" (the default; but not to the operator's carriers), "forbidden", or
-    /// "operator-carriers" (also to those).
-    #[prost(string, tag = "20")]
-    pub own_trunks: ::prost::alloc::string::String,
-    /// Whether its calls may use the speech recogniser: "allowed" (the default) or "forbidden".
-    #[prost(string, tag = "21")]
-    pub transcription: ::prost::alloc::string::String,
-    /// Whether its texts may go to a speech server: "allowed" (the default), or "forbidden" for only the built-in voice.
-    #[prost(string, tag = "22")]
-    pub speech_server: ::prost::alloc::string::String,
-    /// The regions that its calls never leave. Empty for all.
-    #[prost(string, repeated, tag = "7")]
-    pub regions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(message, optional, tag = "8")]
-    pub limits: ::core::option::Option<ProjectLimits>,
-    /// The API key that was created with it. Twilio's API uses this as the account's SID.
-    #[prost(string, tag = "9")]
-    pub first_key: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "10")]
-    pub created_at: ::core::option::Option<crate::well_known::Timestamp>,
-    #[prost(message, optional, tag = "11")]
-    pub updated_at: ::core::option::Option<crate::well_known::Timestamp>,
-}
-/// The limits of a project. 0 means no limit. In a request, an absent field keeps its value or its default.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ProjectLimits {
-    /// Calls of both directions that begin in a day (UTC), in the whole cluster. Default: 0.
-    #[prost(uint32, optional, tag = "1")]
-    pub calls_per_day: ::core::option::Option<u32>,
-    /// Default: 0.
-    #[prost(uint32, optional, tag = "2")]
-    pub minutes_per_day: ::core::option::Option<u32>,
-    /// Calls that ring or talk. Default: 0.
-    #[prost(uint32, optional, tag = "3")]
-    pub concurrent_calls: ::core::option::Option<u32>,
-    /// Default: 0.
-    #[prost(uint32, optional, tag = "4")]
-    pub calls_per_second: ::core::option::Option<u32>,
-    /// Requests of all its keys to each node. Default: 1,000.
-    #[prost(uint32, optional, tag = "5")]
-    pub requests_per_second: ::core::option::Option<u32>,
-    /// Open rooms, beyond which clients open no more. Default: 1,000.
-    #[prost(uint32, optional, tag = "6")]
-    pub rooms: ::core::option::Option<u32>,
-    /// Connected agent workers. Default: 100.
-    #[prost(uint32, optional, tag = "7")]
-    pub workers: ::core::option::Option<u32>,
-    /// Trunks, route sets, rules, country routes, webhooks and accounts. Default: 10,000.
-    #[prost(uint32, optional, tag = "8")]
-    pub objects: ::core::option::Option<u32>,
-    /// Size of all its objects and policy tests. Default: 16.
-    #[prost(uint32, optional, tag = "9")]
-    pub object_megabytes: ::core::option::Option<u32>,
-    /// Size of the changes that it adds to the log in a day (UTC). Default: 50.
-    #[prost(uint32, optional, tag = "10")]
-    pub log_megabytes_per_day: ::core::option::Option<u32>,
-    /// Combinations of trunk, caller and called number in all its rules and inbound trunks. Default: 30,000.
-    #[prost(uint32, optional, tag = "11")]
-    pub rule_work: ::core::option::Option<u32>,
-    /// Size of its webhooks that wait for delivery, at each node. Default: 32.
-    #[prost(uint32, optional, tag = "12")]
-    pub webhook_megabytes: ::core::option::Option<u32>,
-    /// Size of the metadata and attributes in its rooms, at each node. Default: 32.
-    #[prost(uint32, optional, tag = "13")]
-    pub metadata_megabytes: ::core::option::Option<u32>,
-    /// Recordings that run at once, at each node. Default: 100.
-    #[prost(uint32, optional, tag = "14")]
-    pub concurrent_recordings: ::core::option::Option<u32>,
-    /// Size of its recordings on the disk of each node. Default: 50,000.
-    #[prost(uint32, optional, tag = "15")]
-    pub recording_megabytes: ::core::option::Option<u32>,
-    /// Minutes of audio that the speech recogniser transcribes in a day (UTC), in the whole cluster. Default: 0.
-    #[prost(uint32, optional, tag = "16")]
-    pub transcription_minutes_per_day: ::core::option::Option<u32>,
-    /// Characters that speech servers speak in a day (UTC), in the whole cluster. Default: 0.
-    #[prost(uint32, optional, tag = "17")]
-    pub speech_characters_per_day: ::core::option::Option<u32>,
-}
-/// The settings that a request sets, as in Project. An absent field keeps its value or its default.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ProjectSettings {
-    /// At most 64 characters.
-    #[prost(string, optional, tag = "1")]
-    pub name: ::core::option::Option<::prost::alloc::string::String>,
-    /// "closed" is final: it revokes the project's keys, and deletes its objects.
-    #[prost(string, optional, tag = "2")]
-    pub state: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(string, optional, tag = "3")]
-    pub domain: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(message, optional, tag = "4")]
-    pub numbers: ::core::option::Option<ProjectValues>,
-    /// Ids or names.
-    #[prost(message, optional, tag = "5")]
-    pub carriers: ::core::option::Option<ProjectValues>,
-    #[prost(string, optional, tag = "8")]
-    pub own_trunks: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(string, optional, tag = "9")]
-    pub transcription: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(string, optional, tag = "10")]
-    pub speech_server: ::core::option::Option<::prost::alloc::string::String>,
-    #[prost(message, optional, tag = "6")]
-    pub regions: ::core::option::Option<ProjectValues>,
-    #[prost(message, optional, tag = "7")]
-    pub limits: ::core::option::Option<ProjectLimits>,
-}
-/// A list that replaces the stored one.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ProjectValues {
-    #[prost(string, repeated, tag = "1")]
-    pub values: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CreateProjectRequest {
-    #[prost(message, optional, tag = "1")]
-    pub settings: ::core::option::Option<ProjectSettings>,
-    /// Gives the first key the form of Twilio's account SIDs.
-    #[prost(bool, tag = "2")]
-    pub twilio_form: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CreateProjectResponse {
-    #[prost(message, optional, tag = "1")]
-    pub project: ::core::option::Option<Project>,
-    /// The secret of project.first_key, which has the role editor.
-    #[prost(string, tag = "2")]
-    pub secret: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct UpdateProjectRequest {
-    /// The project's id or name.
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "2")]
-    pub settings: ::core::option::Option<ProjectSettings>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetProjectRequest {
-    /// The project's id or name. Empty for the project of the request.
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListProjectsRequest {
-    /// The most items in a page. 0 for as many as fit.
-    #[prost(uint32, tag = "1")]
-    pub limit: u32,
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListProjectsResponse {
-    /// By ascending id.
-    #[prost(message, repeated, tag = "1")]
-    pub items: ::prost::alloc::vec::Vec<Project>,
-    /// Empty after the last page.
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-    /// Whether projects may list only the numbers that are reserved for them.
-    #[prost(bool, tag = "3")]
-    pub reservations_required: bool,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RequireReservationsRequest {
-    #[prost(bool, tag = "1")]
-    pub required: bool,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RequireReservationsResponse {}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetProjectUsageRequest {
-    /// Empty for the project of the request, which may be "default".
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    /// A month in UTC, such as "2026-11". Empty for the present one.
-    #[prost(string, tag = "2")]
-    pub month: ::prost::alloc::string::String,
-}
-/// The ended calls of a project that began in one month.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ProjectUsage {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub month: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "3")]
-    pub inbound: ::core::option::Option<DirectionUsage>,
-    #[prost(message, optional, tag = "4")]
-    pub outbound: ::core::option::Option<DirectionUsage>,
-    /// Why the figures may be too low. Bill only when this is empty.
-    #[prost(string, repeated, tag = "5")]
-    pub problems: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Calls over trunks that the operator has lent. This and the next three parts add up to `inbound` and `outbound`.
-    #[prost(message, optional, tag = "6")]
-    pub lent_carriers: ::core::option::Option<UsagePart>,
-    /// Calls over the project's own trunks.
-    #[prost(message, optional, tag = "7")]
-    pub own_carriers: ::core::option::Option<UsagePart>,
-    /// Calls from and to the project's phones, without a carrier. A call between two phones counts once in each direction.
-    #[prost(message, optional, tag = "8")]
-    pub extensions: ::core::option::Option<UsagePart>,
-    /// Calls that a node with release 0.2.0 has counted, which does not tell the three kinds apart.
-    #[prost(message, optional, tag = "9")]
-    pub unclassified: ::core::option::Option<UsagePart>,
-    /// The audio that the speech recogniser has transcribed for its calls, rounded up to a whole second.
-    #[prost(uint64, tag = "10")]
-    pub transcription_seconds: u64,
-    /// The characters that speech servers have spoken for its calls. Cached texts and the built-in voice do not count.
-    #[prost(uint64, tag = "11")]
-    pub speech_characters: u64,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct UsagePart {
-    #[prost(message, optional, tag = "1")]
-    pub inbound: ::core::option::Option<DirectionUsage>,
-    #[prost(message, optional, tag = "2")]
-    pub outbound: ::core::option::Option<DirectionUsage>,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct DirectionUsage {
-    /// Answered calls.
-    #[prost(uint64, tag = "1")]
-    pub calls: u64,
-    /// The time between their answers and their ends.
-    #[prost(uint64, tag = "2")]
-    pub seconds: u64,
-    /// The same, rounded up to whole minutes for each call.
-    #[prost(uint64, tag = "3")]
-    pub minutes: u64,
 }
 /// One server that an outbound call has tried.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3545,6 +3631,9 @@ pub struct WatchRequest {
 pub struct WatchResponse {
     #[prost(message, optional, tag = "1")]
     pub change: ::core::option::Option<Change>,
+    /// The stream has sent every change up to this revision that the client may see, so it can resume from the next one.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
 }
 /// A response without gaps and events is a heartbeat. The first response is sent at once, and has no events.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3589,7 +3678,7 @@ pub struct ReadCallEventsResponse {
     #[prost(message, repeated, tag = "2")]
     pub events: ::prost::alloc::vec::Vec<CallEvent>,
 }
-/// One revision. Its events are recorded together or not at all.
+/// One revision. Its events are recorded together or not at all. Of a revision that spans projects, each project gets its own events.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Change {
     #[prost(uint64, tag = "1")]
@@ -3615,6 +3704,9 @@ pub struct Change {
 /// The whole object after the change, without passwords and PINs. For a deleted object, its id.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ChangeEvent {
+    /// The id of the object's project, if that is not Change.project. Only with `all_projects`.
+    #[prost(string, optional, tag = "181")]
+    pub in_project: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(
         oneof = "change_event::Kind",
         tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 170, 171, 100, 101, 102"
@@ -5412,6 +5504,33 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "UpdateProject"));
             self.inner.unary(req, path, codec).await
         }
+        /// Adds and removes reserved numbers of a project. Neither the request nor the response has the whole list.
+        pub async fn update_project_numbers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ProjectNumbers>,
+        ) -> std::result::Result<
+            tonic::Response<super::UpdateProjectNumbersResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/UpdateProjectNumbers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("tandem.admin.v1.Admin", "UpdateProjectNumbers"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
         /// Returns a project. The key of a project gets only its own.
         pub async fn get_project(
             &mut self,
@@ -5729,6 +5848,7 @@ pub mod admin_client {
             self.inner.unary(req, path, codec).await
         }
         /// Streams every recorded change once, in order: first past changes, then each new one when this node applies it.
+        /// Ends with UNAVAILABLE and `resume_from` if the node has lost the leader, or stays behind it.
         pub async fn watch(
             &mut self,
             request: impl tonic::IntoRequest<super::WatchRequest>,

@@ -5320,10 +5320,16 @@ impl serde::Serialize for ChangeEvent {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if self.kind.is_some() {
             len += 1;
         }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ChangeEvent", len)?;
+        if let Some(v) = self.in_project.as_ref() {
+            struct_ser.serialize_field("in_project", v)?;
+        }
         if let Some(v) = self.kind.as_ref() {
             match v {
                 change_event::Kind::InboundTrunkCreated(v) => {
@@ -5434,6 +5440,8 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
         D: serde::Deserializer<'de>,
     {
         const FIELDS: &[&str] = &[
+            "in_project",
+            "inProject",
             "inbound_trunk_created",
             "inboundTrunkCreated",
             "inbound_trunk_updated",
@@ -5498,6 +5506,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
+            InProject,
             InboundTrunkCreated,
             InboundTrunkUpdated,
             InboundTrunkDeleted,
@@ -5552,6 +5561,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                         E: serde::de::Error,
                     {
                         match value {
+                            "inProject" | "in_project" => Ok(GeneratedField::InProject),
                             "inboundTrunkCreated" | "inbound_trunk_created" => Ok(GeneratedField::InboundTrunkCreated),
                             "inboundTrunkUpdated" | "inbound_trunk_updated" => Ok(GeneratedField::InboundTrunkUpdated),
                             "inboundTrunkDeleted" | "inbound_trunk_deleted" => Ok(GeneratedField::InboundTrunkDeleted),
@@ -5603,9 +5613,16 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                 where
                     V: serde::de::MapAccess<'de>,
             {
+                let mut in_project__ = None;
                 let mut kind__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
+                        GeneratedField::InProject => {
+                            if in_project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("inProject"));
+                            }
+                            in_project__ = map_.next_value()?;
+                        }
                         GeneratedField::InboundTrunkCreated => {
                             if kind__.is_some() {
                                 return Err(serde::de::Error::duplicate_field("inboundTrunkCreated"));
@@ -5829,6 +5846,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                     }
                 }
                 Ok(ChangeEvent {
+                    in_project: in_project__,
                     kind: kind__,
                 })
             }
@@ -9013,6 +9031,9 @@ impl serde::Serialize for CreateKeyRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CreateKeyRequest", len)?;
         if true {
             struct_ser.serialize_field("description", &self.description)?;
@@ -9027,6 +9048,9 @@ impl serde::Serialize for CreateKeyRequest {
         }
         if true {
             struct_ser.serialize_field("twilio_form", &self.twilio_form)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -9046,6 +9070,8 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
             "signs",
             "twilio_form",
             "twilioForm",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -9056,6 +9082,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
             ExpiresAt,
             Signs,
             TwilioForm,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -9084,6 +9111,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                             "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
                             "signs" => Ok(GeneratedField::Signs),
                             "twilioForm" | "twilio_form" => Ok(GeneratedField::TwilioForm),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -9109,6 +9137,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                 let mut expires_at__ = None;
                 let mut signs__ = None;
                 let mut twilio_form__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Description => {
@@ -9147,6 +9176,12 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                             }
                             twilio_form__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -9159,6 +9194,7 @@ impl<'de> serde::Deserialize<'de> for CreateKeyRequest {
                     expires_at: expires_at__,
                     signs: signs__.unwrap_or_default(),
                     twilio_form: twilio_form__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -10137,6 +10173,135 @@ impl<'de> serde::Deserialize<'de> for DeleteWebhookResponse {
         deserializer.deserialize_struct("tandem.admin.v1.DeleteWebhookResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for Deletion {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Deletion", len)?;
+        if true {
+            struct_ser.serialize_field("kind", &self.kind)?;
+        }
+        if true {
+            struct_ser.serialize_field("name", &self.name)?;
+        }
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Deletion {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "kind",
+            "name",
+            "project",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Kind,
+            Name,
+            Project,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "kind" => Ok(GeneratedField::Kind),
+                            "name" => Ok(GeneratedField::Name),
+                            "project" => Ok(GeneratedField::Project),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Deletion;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Deletion")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Deletion, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut kind__ = None;
+                let mut name__ = None;
+                let mut project__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Kind => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("kind"));
+                            }
+                            kind__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Name => {
+                            if name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("name"));
+                            }
+                            name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Deletion {
+                    kind: kind__.unwrap_or_default(),
+                    name: name__.unwrap_or_default(),
+                    project: project__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Deletion", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for DiagnoseRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -11050,12 +11215,24 @@ impl serde::Serialize for Draft {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Draft", len)?;
         if true {
             struct_ser.serialize_field("objects", &self.objects)?;
         }
         if true {
             struct_ser.serialize_field("prune", &self.prune)?;
+        }
+        if true {
+            struct_ser.serialize_field("delete", &self.delete)?;
+        }
+        if true {
+            struct_ser.serialize_field("project_numbers", &self.project_numbers)?;
         }
         struct_ser.end()
     }
@@ -11069,12 +11246,17 @@ impl<'de> serde::Deserialize<'de> for Draft {
         const FIELDS: &[&str] = &[
             "objects",
             "prune",
+            "delete",
+            "project_numbers",
+            "projectNumbers",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Objects,
             Prune,
+            Delete,
+            ProjectNumbers,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -11099,6 +11281,8 @@ impl<'de> serde::Deserialize<'de> for Draft {
                         match value {
                             "objects" => Ok(GeneratedField::Objects),
                             "prune" => Ok(GeneratedField::Prune),
+                            "delete" => Ok(GeneratedField::Delete),
+                            "projectNumbers" | "project_numbers" => Ok(GeneratedField::ProjectNumbers),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -11120,6 +11304,8 @@ impl<'de> serde::Deserialize<'de> for Draft {
             {
                 let mut objects__ = None;
                 let mut prune__ = None;
+                let mut delete__ = None;
+                let mut project_numbers__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Objects => {
@@ -11134,6 +11320,18 @@ impl<'de> serde::Deserialize<'de> for Draft {
                             }
                             prune__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Delete => {
+                            if delete__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("delete"));
+                            }
+                            delete__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::ProjectNumbers => {
+                            if project_numbers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("projectNumbers"));
+                            }
+                            project_numbers__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -11142,6 +11340,8 @@ impl<'de> serde::Deserialize<'de> for Draft {
                 Ok(Draft {
                     objects: objects__.unwrap_or_default(),
                     prune: prune__.unwrap_or_default(),
+                    delete: delete__.unwrap_or_default(),
+                    project_numbers: project_numbers__.unwrap_or_default(),
                 })
             }
         }
@@ -13440,12 +13640,18 @@ impl serde::Serialize for ExportRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExportRequest", len)?;
         if true {
             struct_ser.serialize_field("limit", &self.limit)?;
         }
         if true {
             struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("include_projects", &self.include_projects)?;
         }
         struct_ser.end()
     }
@@ -13460,12 +13666,15 @@ impl<'de> serde::Deserialize<'de> for ExportRequest {
             "limit",
             "page_token",
             "pageToken",
+            "include_projects",
+            "includeProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Limit,
             PageToken,
+            IncludeProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -13490,6 +13699,7 @@ impl<'de> serde::Deserialize<'de> for ExportRequest {
                         match value {
                             "limit" => Ok(GeneratedField::Limit),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "includeProjects" | "include_projects" => Ok(GeneratedField::IncludeProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -13511,6 +13721,7 @@ impl<'de> serde::Deserialize<'de> for ExportRequest {
             {
                 let mut limit__ = None;
                 let mut page_token__ = None;
+                let mut include_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Limit => {
@@ -13527,6 +13738,12 @@ impl<'de> serde::Deserialize<'de> for ExportRequest {
                             }
                             page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::IncludeProjects => {
+                            if include_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("includeProjects"));
+                            }
+                            include_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -13535,6 +13752,7 @@ impl<'de> serde::Deserialize<'de> for ExportRequest {
                 Ok(ExportRequest {
                     limit: limit__.unwrap_or_default(),
                     page_token: page_token__.unwrap_or_default(),
+                    include_projects: include_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -15936,6 +16154,9 @@ impl serde::Serialize for GetObjectsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.GetObjectsRequest", len)?;
         if true {
             struct_ser.serialize_field("at", &self.at)?;
@@ -15951,6 +16172,9 @@ impl serde::Serialize for GetObjectsRequest {
         }
         if true {
             struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("include_projects", &self.include_projects)?;
         }
         struct_ser.end()
     }
@@ -15968,6 +16192,8 @@ impl<'de> serde::Deserialize<'de> for GetObjectsRequest {
             "limit",
             "page_token",
             "pageToken",
+            "include_projects",
+            "includeProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -15977,6 +16203,7 @@ impl<'de> serde::Deserialize<'de> for GetObjectsRequest {
             Kind,
             Limit,
             PageToken,
+            IncludeProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -16004,6 +16231,7 @@ impl<'de> serde::Deserialize<'de> for GetObjectsRequest {
                             "kind" => Ok(GeneratedField::Kind),
                             "limit" => Ok(GeneratedField::Limit),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "includeProjects" | "include_projects" => Ok(GeneratedField::IncludeProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -16028,6 +16256,7 @@ impl<'de> serde::Deserialize<'de> for GetObjectsRequest {
                 let mut kind__ = None;
                 let mut limit__ = None;
                 let mut page_token__ = None;
+                let mut include_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::At => {
@@ -16062,6 +16291,12 @@ impl<'de> serde::Deserialize<'de> for GetObjectsRequest {
                             }
                             page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::IncludeProjects => {
+                            if include_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("includeProjects"));
+                            }
+                            include_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -16073,6 +16308,7 @@ impl<'de> serde::Deserialize<'de> for GetObjectsRequest {
                     kind: kind__.unwrap_or_default(),
                     limit: limit__.unwrap_or_default(),
                     page_token: page_token__.unwrap_or_default(),
+                    include_projects: include_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -17748,6 +17984,9 @@ impl serde::Serialize for HistoryEntry {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.HistoryEntry", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -17782,6 +18021,9 @@ impl serde::Serialize for HistoryEntry {
         if let Some(v) = self.project.as_ref() {
             struct_ser.serialize_field("project", v)?;
         }
+        if let Some(v) = self.other_projects.as_ref() {
+            struct_ser.serialize_field("other_projects", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -17807,6 +18049,8 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
             "changes_left_out",
             "changesLeftOut",
             "project",
+            "other_projects",
+            "otherProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -17822,6 +18066,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
             Changes,
             ChangesLeftOut,
             Project,
+            OtherProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -17855,6 +18100,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                             "changes" => Ok(GeneratedField::Changes),
                             "changesLeftOut" | "changes_left_out" => Ok(GeneratedField::ChangesLeftOut),
                             "project" => Ok(GeneratedField::Project),
+                            "otherProjects" | "other_projects" => Ok(GeneratedField::OtherProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -17885,6 +18131,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                 let mut changes__ = None;
                 let mut changes_left_out__ = None;
                 let mut project__ = None;
+                let mut other_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Revision => {
@@ -17957,6 +18204,14 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                             }
                             project__ = map_.next_value()?;
                         }
+                        GeneratedField::OtherProjects => {
+                            if other_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("otherProjects"));
+                            }
+                            other_projects__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -17974,6 +18229,7 @@ impl<'de> serde::Deserialize<'de> for HistoryEntry {
                     changes: changes__.unwrap_or_default(),
                     changes_left_out: changes_left_out__.unwrap_or_default(),
                     project: project__,
+                    other_projects: other_projects__,
                 })
             }
         }
@@ -18489,6 +18745,9 @@ impl serde::Serialize for Key {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Key", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -18519,6 +18778,9 @@ impl serde::Serialize for Key {
         if true {
             struct_ser.serialize_field("signing_at_nodes", &self.signing_at_nodes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
         }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
+        }
         struct_ser.end()
     }
 }
@@ -18548,6 +18810,8 @@ impl<'de> serde::Deserialize<'de> for Key {
             "configuredAtNodes",
             "signing_at_nodes",
             "signingAtNodes",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -18565,6 +18829,7 @@ impl<'de> serde::Deserialize<'de> for Key {
             LastUsedAt,
             ConfiguredAtNodes,
             SigningAtNodes,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -18600,6 +18865,7 @@ impl<'de> serde::Deserialize<'de> for Key {
                             "lastUsedAt" | "last_used_at" => Ok(GeneratedField::LastUsedAt),
                             "configuredAtNodes" | "configured_at_nodes" => Ok(GeneratedField::ConfiguredAtNodes),
                             "signingAtNodes" | "signing_at_nodes" => Ok(GeneratedField::SigningAtNodes),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -18632,6 +18898,7 @@ impl<'de> serde::Deserialize<'de> for Key {
                 let mut last_used_at__ = None;
                 let mut configured_at_nodes__ = None;
                 let mut signing_at_nodes__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -18718,6 +18985,12 @@ impl<'de> serde::Deserialize<'de> for Key {
                                     .into_iter().map(|x| x.0).collect())
                             ;
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -18737,6 +19010,7 @@ impl<'de> serde::Deserialize<'de> for Key {
                     last_used_at: last_used_at__,
                     configured_at_nodes: configured_at_nodes__.unwrap_or_default(),
                     signing_at_nodes: signing_at_nodes__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -20730,6 +21004,9 @@ impl serde::Serialize for ListHistoryRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListHistoryRequest", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -20758,6 +21035,9 @@ impl serde::Serialize for ListHistoryRequest {
         if true {
             struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
+        if true {
+            struct_ser.serialize_field("former_values", &self.former_values)?;
+        }
         struct_ser.end()
     }
 }
@@ -20781,6 +21061,8 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
             "allChanges",
             "all_projects",
             "allProjects",
+            "former_values",
+            "formerValues",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -20794,6 +21076,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
             PageToken,
             AllChanges,
             AllProjects,
+            FormerValues,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -20825,6 +21108,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
                             "allChanges" | "all_changes" => Ok(GeneratedField::AllChanges),
                             "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
+                            "formerValues" | "former_values" => Ok(GeneratedField::FormerValues),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -20853,6 +21137,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                 let mut page_token__ = None;
                 let mut all_changes__ = None;
                 let mut all_projects__ = None;
+                let mut former_values__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -20911,6 +21196,12 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                             }
                             all_projects__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::FormerValues => {
+                            if former_values__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("formerValues"));
+                            }
+                            former_values__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -20926,6 +21217,7 @@ impl<'de> serde::Deserialize<'de> for ListHistoryRequest {
                     page_token: page_token__.unwrap_or_default(),
                     all_changes: all_changes__.unwrap_or_default(),
                     all_projects: all_projects__.unwrap_or_default(),
+                    former_values: former_values__.unwrap_or_default(),
                 })
             }
         }
@@ -21620,6 +21912,9 @@ impl serde::Serialize for ListNumbersRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListNumbersRequest", len)?;
         if true {
             struct_ser.serialize_field("limit", &self.limit)?;
@@ -21632,6 +21927,9 @@ impl serde::Serialize for ListNumbersRequest {
         }
         if true {
             struct_ser.serialize_field("search", &self.search)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -21649,6 +21947,8 @@ impl<'de> serde::Deserialize<'de> for ListNumbersRequest {
             "trunk_id",
             "trunkId",
             "search",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -21657,6 +21957,7 @@ impl<'de> serde::Deserialize<'de> for ListNumbersRequest {
             PageToken,
             TrunkId,
             Search,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -21683,6 +21984,7 @@ impl<'de> serde::Deserialize<'de> for ListNumbersRequest {
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
                             "trunkId" | "trunk_id" => Ok(GeneratedField::TrunkId),
                             "search" => Ok(GeneratedField::Search),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -21706,6 +22008,7 @@ impl<'de> serde::Deserialize<'de> for ListNumbersRequest {
                 let mut page_token__ = None;
                 let mut trunk_id__ = None;
                 let mut search__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Limit => {
@@ -21734,6 +22037,12 @@ impl<'de> serde::Deserialize<'de> for ListNumbersRequest {
                             }
                             search__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -21744,6 +22053,7 @@ impl<'de> serde::Deserialize<'de> for ListNumbersRequest {
                     page_token: page_token__.unwrap_or_default(),
                     trunk_id: trunk_id__.unwrap_or_default(),
                     search: search__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -26071,6 +26381,12 @@ impl serde::Serialize for NumberRouting {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.NumberRouting", len)?;
         if true {
             struct_ser.serialize_field("number", &self.number)?;
@@ -26093,6 +26409,12 @@ impl serde::Serialize for NumberRouting {
         if true {
             struct_ser.serialize_field("is_in_other_project", &self.is_in_other_project)?;
         }
+        if let Some(v) = self.project.as_ref() {
+            struct_ser.serialize_field("project", v)?;
+        }
+        if true {
+            struct_ser.serialize_field("sources", &self.sources)?;
+        }
         struct_ser.end()
     }
 }
@@ -26114,6 +26436,8 @@ impl<'de> serde::Deserialize<'de> for NumberRouting {
             "reason",
             "is_in_other_project",
             "isInOtherProject",
+            "project",
+            "sources",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -26125,6 +26449,8 @@ impl<'de> serde::Deserialize<'de> for NumberRouting {
             OmittedRules,
             Reason,
             IsInOtherProject,
+            Project,
+            Sources,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -26154,6 +26480,8 @@ impl<'de> serde::Deserialize<'de> for NumberRouting {
                             "omittedRules" | "omitted_rules" => Ok(GeneratedField::OmittedRules),
                             "reason" => Ok(GeneratedField::Reason),
                             "isInOtherProject" | "is_in_other_project" => Ok(GeneratedField::IsInOtherProject),
+                            "project" => Ok(GeneratedField::Project),
+                            "sources" => Ok(GeneratedField::Sources),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -26180,6 +26508,8 @@ impl<'de> serde::Deserialize<'de> for NumberRouting {
                 let mut omitted_rules__ = None;
                 let mut reason__ = None;
                 let mut is_in_other_project__ = None;
+                let mut project__ = None;
+                let mut sources__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Number => {
@@ -26226,6 +26556,18 @@ impl<'de> serde::Deserialize<'de> for NumberRouting {
                             }
                             is_in_other_project__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = map_.next_value()?;
+                        }
+                        GeneratedField::Sources => {
+                            if sources__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("sources"));
+                            }
+                            sources__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -26239,6 +26581,8 @@ impl<'de> serde::Deserialize<'de> for NumberRouting {
                     omitted_rules: omitted_rules__.unwrap_or_default(),
                     reason: reason__.unwrap_or_default(),
                     is_in_other_project: is_in_other_project__.unwrap_or_default(),
+                    project: project__,
+                    sources: sources__.unwrap_or_default(),
                 })
             }
         }
@@ -26440,6 +26784,9 @@ impl serde::Serialize for Object {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         if self.kind.is_some() {
             len += 1;
         }
@@ -26449,6 +26796,9 @@ impl serde::Serialize for Object {
         }
         if let Some(v) = self.rule_options.as_ref() {
             struct_ser.serialize_field("rule_options", v)?;
+        }
+        if let Some(v) = self.in_project.as_ref() {
+            struct_ser.serialize_field("in_project", v)?;
         }
         if let Some(v) = self.kind.as_ref() {
             match v {
@@ -26473,6 +26823,9 @@ impl serde::Serialize for Object {
                 object::Kind::RouteSet(v) => {
                     struct_ser.serialize_field("route_set", v)?;
                 }
+                object::Kind::Project(v) => {
+                    struct_ser.serialize_field("project", v)?;
+                }
             }
         }
         struct_ser.end()
@@ -26489,6 +26842,8 @@ impl<'de> serde::Deserialize<'de> for Object {
             "trunkOptions",
             "rule_options",
             "ruleOptions",
+            "in_project",
+            "inProject",
             "inbound_trunk",
             "inboundTrunk",
             "outbound_trunk",
@@ -26501,12 +26856,14 @@ impl<'de> serde::Deserialize<'de> for Object {
             "account",
             "route_set",
             "routeSet",
+            "project",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             TrunkOptions,
             RuleOptions,
+            InProject,
             InboundTrunk,
             OutboundTrunk,
             DispatchRule,
@@ -26514,6 +26871,7 @@ impl<'de> serde::Deserialize<'de> for Object {
             Webhook,
             Account,
             RouteSet,
+            Project,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -26538,6 +26896,7 @@ impl<'de> serde::Deserialize<'de> for Object {
                         match value {
                             "trunkOptions" | "trunk_options" => Ok(GeneratedField::TrunkOptions),
                             "ruleOptions" | "rule_options" => Ok(GeneratedField::RuleOptions),
+                            "inProject" | "in_project" => Ok(GeneratedField::InProject),
                             "inboundTrunk" | "inbound_trunk" => Ok(GeneratedField::InboundTrunk),
                             "outboundTrunk" | "outbound_trunk" => Ok(GeneratedField::OutboundTrunk),
                             "dispatchRule" | "dispatch_rule" => Ok(GeneratedField::DispatchRule),
@@ -26545,6 +26904,7 @@ impl<'de> serde::Deserialize<'de> for Object {
                             "webhook" => Ok(GeneratedField::Webhook),
                             "account" => Ok(GeneratedField::Account),
                             "routeSet" | "route_set" => Ok(GeneratedField::RouteSet),
+                            "project" => Ok(GeneratedField::Project),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -26566,6 +26926,7 @@ impl<'de> serde::Deserialize<'de> for Object {
             {
                 let mut trunk_options__ = None;
                 let mut rule_options__ = None;
+                let mut in_project__ = None;
                 let mut kind__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
@@ -26580,6 +26941,12 @@ impl<'de> serde::Deserialize<'de> for Object {
                                 return Err(serde::de::Error::duplicate_field("ruleOptions"));
                             }
                             rule_options__ = map_.next_value()?;
+                        }
+                        GeneratedField::InProject => {
+                            if in_project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("inProject"));
+                            }
+                            in_project__ = map_.next_value()?;
                         }
                         GeneratedField::InboundTrunk => {
                             if kind__.is_some() {
@@ -26630,6 +26997,13 @@ impl<'de> serde::Deserialize<'de> for Object {
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::RouteSet)
 ;
                         }
+                        GeneratedField::Project => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(object::Kind::Project)
+;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -26638,6 +27012,7 @@ impl<'de> serde::Deserialize<'de> for Object {
                 Ok(Object {
                     trunk_options: trunk_options__,
                     rule_options: rule_options__,
+                    in_project: in_project__,
                     kind: kind__,
                 })
             }
@@ -26653,6 +27028,9 @@ impl serde::Serialize for ObjectChange {
     {
         use serde::ser::SerializeStruct;
         let mut len = 0;
+        if true {
+            len += 1;
+        }
         if true {
             len += 1;
         }
@@ -26684,6 +27062,9 @@ impl serde::Serialize for ObjectChange {
         if true {
             struct_ser.serialize_field("fields", &self.fields)?;
         }
+        if let Some(v) = self.in_project.as_ref() {
+            struct_ser.serialize_field("in_project", v)?;
+        }
         struct_ser.end()
     }
 }
@@ -26699,6 +27080,8 @@ impl<'de> serde::Deserialize<'de> for ObjectChange {
             "id",
             "name",
             "fields",
+            "in_project",
+            "inProject",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -26708,6 +27091,7 @@ impl<'de> serde::Deserialize<'de> for ObjectChange {
             Id,
             Name,
             Fields,
+            InProject,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -26735,6 +27119,7 @@ impl<'de> serde::Deserialize<'de> for ObjectChange {
                             "id" => Ok(GeneratedField::Id),
                             "name" => Ok(GeneratedField::Name),
                             "fields" => Ok(GeneratedField::Fields),
+                            "inProject" | "in_project" => Ok(GeneratedField::InProject),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -26759,6 +27144,7 @@ impl<'de> serde::Deserialize<'de> for ObjectChange {
                 let mut id__ = None;
                 let mut name__ = None;
                 let mut fields__ = None;
+                let mut in_project__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Action => {
@@ -26791,6 +27177,12 @@ impl<'de> serde::Deserialize<'de> for ObjectChange {
                             }
                             fields__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::InProject => {
+                            if in_project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("inProject"));
+                            }
+                            in_project__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -26802,6 +27194,7 @@ impl<'de> serde::Deserialize<'de> for ObjectChange {
                     id: id__.unwrap_or_default(),
                     name: name__.unwrap_or_default(),
                     fields: fields__.unwrap_or_default(),
+                    in_project: in_project__,
                 })
             }
         }
@@ -29104,6 +29497,135 @@ impl<'de> serde::Deserialize<'de> for ProjectLimits {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ProjectLimits", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ProjectNumbers {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ProjectNumbers", len)?;
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
+        if true {
+            struct_ser.serialize_field("add", &self.add)?;
+        }
+        if true {
+            struct_ser.serialize_field("remove", &self.remove)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ProjectNumbers {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "project",
+            "add",
+            "remove",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Project,
+            Add,
+            Remove,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "project" => Ok(GeneratedField::Project),
+                            "add" => Ok(GeneratedField::Add),
+                            "remove" => Ok(GeneratedField::Remove),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ProjectNumbers;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ProjectNumbers")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ProjectNumbers, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut project__ = None;
+                let mut add__ = None;
+                let mut remove__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Add => {
+                            if add__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("add"));
+                            }
+                            add__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Remove => {
+                            if remove__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("remove"));
+                            }
+                            remove__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ProjectNumbers {
+                    project: project__.unwrap_or_default(),
+                    add: add__.unwrap_or_default(),
+                    remove: remove__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ProjectNumbers", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ProjectSettings {
@@ -37835,6 +38357,9 @@ impl serde::Serialize for UpdateKeyRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.UpdateKeyRequest", len)?;
         if true {
             struct_ser.serialize_field("id", &self.id)?;
@@ -37852,6 +38377,9 @@ impl serde::Serialize for UpdateKeyRequest {
         }
         if let Some(v) = self.signs.as_ref() {
             struct_ser.serialize_field("signs", v)?;
+        }
+        if let Some(v) = self.all_projects.as_ref() {
+            struct_ser.serialize_field("all_projects", v)?;
         }
         struct_ser.end()
     }
@@ -37872,6 +38400,8 @@ impl<'de> serde::Deserialize<'de> for UpdateKeyRequest {
             "never_expires",
             "neverExpires",
             "signs",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -37883,6 +38413,7 @@ impl<'de> serde::Deserialize<'de> for UpdateKeyRequest {
             ExpiresAt,
             NeverExpires,
             Signs,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -37912,6 +38443,7 @@ impl<'de> serde::Deserialize<'de> for UpdateKeyRequest {
                             "expiresAt" | "expires_at" => Ok(GeneratedField::ExpiresAt),
                             "neverExpires" | "never_expires" => Ok(GeneratedField::NeverExpires),
                             "signs" => Ok(GeneratedField::Signs),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -37938,6 +38470,7 @@ impl<'de> serde::Deserialize<'de> for UpdateKeyRequest {
                 let mut expires_at__ = None;
                 let mut never_expires__ = None;
                 let mut signs__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Id => {
@@ -37982,6 +38515,12 @@ impl<'de> serde::Deserialize<'de> for UpdateKeyRequest {
                             }
                             signs__ = map_.next_value()?;
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -37995,10 +38534,126 @@ impl<'de> serde::Deserialize<'de> for UpdateKeyRequest {
                     expires_at: expires_at__,
                     never_expires: never_expires__.unwrap_or_default(),
                     signs: signs__,
+                    all_projects: all_projects__,
                 })
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.UpdateKeyRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for UpdateProjectNumbersResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.UpdateProjectNumbersResponse", len)?;
+        if true {
+            struct_ser.serialize_field("id", &self.id)?;
+        }
+        if true {
+            struct_ser.serialize_field("number_count", &self.number_count)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for UpdateProjectNumbersResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "id",
+            "number_count",
+            "numberCount",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Id,
+            NumberCount,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "id" => Ok(GeneratedField::Id),
+                            "numberCount" | "number_count" => Ok(GeneratedField::NumberCount),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = UpdateProjectNumbersResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.UpdateProjectNumbersResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<UpdateProjectNumbersResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut id__ = None;
+                let mut number_count__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Id => {
+                            if id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("id"));
+                            }
+                            id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NumberCount => {
+                            if number_count__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("numberCount"));
+                            }
+                            number_count__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(UpdateProjectNumbersResponse {
+                    id: id__.unwrap_or_default(),
+                    number_count: number_count__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.UpdateProjectNumbersResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for UpdateProjectRequest {
@@ -39703,8 +40358,16 @@ impl serde::Serialize for WatchResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.WatchResponse", len)?;
         struct_ser.serialize_field("change", &self.change)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -39716,11 +40379,13 @@ impl<'de> serde::Deserialize<'de> for WatchResponse {
     {
         const FIELDS: &[&str] = &[
             "change",
+            "revision",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Change,
+            Revision,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -39744,6 +40409,7 @@ impl<'de> serde::Deserialize<'de> for WatchResponse {
                     {
                         match value {
                             "change" => Ok(GeneratedField::Change),
+                            "revision" => Ok(GeneratedField::Revision),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -39764,6 +40430,7 @@ impl<'de> serde::Deserialize<'de> for WatchResponse {
                     V: serde::de::MapAccess<'de>,
             {
                 let mut change__ = None;
+                let mut revision__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Change => {
@@ -39772,6 +40439,14 @@ impl<'de> serde::Deserialize<'de> for WatchResponse {
                             }
                             change__ = map_.next_value()?;
                         }
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -39779,6 +40454,7 @@ impl<'de> serde::Deserialize<'de> for WatchResponse {
                 }
                 Ok(WatchResponse {
                     change: change__,
+                    revision: revision__.unwrap_or_default(),
                 })
             }
         }

@@ -60,11 +60,11 @@ pub mod acme_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -103,7 +103,7 @@ pub mod acme_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -111,7 +111,7 @@ pub mod acme_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -218,8 +218,8 @@ pub mod acme_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -245,7 +245,7 @@ pub mod acme_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -253,7 +253,7 @@ pub mod acme_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -911,11 +911,11 @@ pub mod calls_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -954,7 +954,7 @@ pub mod calls_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -962,7 +962,7 @@ pub mod calls_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -1094,8 +1094,8 @@ pub mod calls_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -1121,7 +1121,7 @@ pub mod calls_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -1129,7 +1129,7 @@ pub mod calls_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -1396,11 +1396,11 @@ pub mod certificates_service_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -1439,7 +1439,7 @@ pub mod certificates_service_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -1447,7 +1447,7 @@ pub mod certificates_service_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -1552,8 +1552,8 @@ pub mod certificates_service_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -1579,7 +1579,7 @@ pub mod certificates_service_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -1587,7 +1587,7 @@ pub mod certificates_service_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -1886,11 +1886,11 @@ pub mod enrolment_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -1929,7 +1929,7 @@ pub mod enrolment_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -1937,7 +1937,7 @@ pub mod enrolment_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -2126,8 +2126,8 @@ pub mod enrolment_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -2153,7 +2153,7 @@ pub mod enrolment_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -2161,7 +2161,7 @@ pub mod enrolment_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -2483,11 +2483,11 @@ pub mod enrolment_relay_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -2526,7 +2526,7 @@ pub mod enrolment_relay_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -2534,7 +2534,7 @@ pub mod enrolment_relay_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -2600,8 +2600,8 @@ pub mod enrolment_relay_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -2627,7 +2627,7 @@ pub mod enrolment_relay_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -2635,7 +2635,7 @@ pub mod enrolment_relay_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -3537,11 +3537,11 @@ pub mod records_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -3580,7 +3580,7 @@ pub mod records_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -3588,7 +3588,7 @@ pub mod records_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -3868,8 +3868,8 @@ pub mod records_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -3895,7 +3895,7 @@ pub mod records_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -3903,7 +3903,7 @@ pub mod records_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -4990,11 +4990,11 @@ pub mod standby_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -5033,7 +5033,7 @@ pub mod standby_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -5041,7 +5041,7 @@ pub mod standby_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -5216,8 +5216,8 @@ pub mod standby_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -5243,7 +5243,7 @@ pub mod standby_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -5251,7 +5251,7 @@ pub mod standby_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -6066,11 +6066,11 @@ pub mod forward_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -6109,7 +6109,7 @@ pub mod forward_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -6117,7 +6117,7 @@ pub mod forward_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -6354,8 +6354,8 @@ pub mod forward_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -6381,7 +6381,7 @@ pub mod forward_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -6389,7 +6389,7 @@ pub mod forward_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -6881,11 +6881,11 @@ pub mod successor_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -6924,7 +6924,7 @@ pub mod successor_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -6932,7 +6932,7 @@ pub mod successor_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -7081,8 +7081,8 @@ pub mod successor_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -7108,7 +7108,7 @@ pub mod successor_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -7116,7 +7116,7 @@ pub mod successor_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -7959,6 +7959,12 @@ pub struct ListRoomsRequest {
     /// Empty for the default project.
     #[prost(string, tag = "2")]
     pub project: ::prost::alloc::string::String,
+    /// Asks for one page: the rooms whose names sort after this one. Release 0.4.0 knows no pages, and sends or gets all rooms.
+    #[prost(string, optional, tag = "3")]
+    pub after: ::core::option::Option<::prost::alloc::string::String>,
+    /// For a requester that needs only the names.
+    #[prost(bool, tag = "4")]
+    pub omits_metadata: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ConsultationQuery {
@@ -7985,6 +7991,8 @@ pub struct ConsultationCount {
 pub struct RoomList {
     #[prost(message, repeated, tag = "1")]
     pub rooms: ::prost::alloc::vec::Vec<RoomInfo>,
+    #[prost(bool, tag = "2")]
+    pub has_more: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RoomInfo {
@@ -8013,14 +8021,19 @@ pub struct RoomInfo {
 pub struct ParticipantQuery {
     #[prost(string, tag = "1")]
     pub room: ::prost::alloc::string::String,
-    /// Empty if the request is about the room itself.
+    /// Empty if the request is about the room itself, or about all of its participants.
     #[prost(string, tag = "2")]
     pub identity: ::prost::alloc::string::String,
+    /// Asks ListParticipants for one page, in the order of identities. As in ListRoomsRequest.
+    #[prost(string, optional, tag = "3")]
+    pub after: ::core::option::Option<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ParticipantList {
     #[prost(message, repeated, tag = "1")]
     pub participants: ::prost::alloc::vec::Vec<ParticipantInfo>,
+    #[prost(bool, tag = "2")]
+    pub has_more: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ParticipantInfo {
@@ -8199,11 +8212,11 @@ pub mod rooms_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -8242,7 +8255,7 @@ pub mod rooms_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -8250,7 +8263,7 @@ pub mod rooms_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -8817,8 +8830,8 @@ pub mod rooms_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -8844,7 +8857,7 @@ pub mod rooms_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -8852,7 +8865,7 @@ pub mod rooms_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -9936,11 +9949,11 @@ pub mod lines_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -9979,7 +9992,7 @@ pub mod lines_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -9987,7 +10000,7 @@ pub mod lines_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -10052,8 +10065,8 @@ pub mod lines_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -10079,7 +10092,7 @@ pub mod lines_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -10087,7 +10100,7 @@ pub mod lines_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -10228,11 +10241,11 @@ pub mod pacing_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -10271,7 +10284,7 @@ pub mod pacing_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -10279,7 +10292,7 @@ pub mod pacing_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -10371,8 +10384,8 @@ pub mod pacing_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -10398,7 +10411,7 @@ pub mod pacing_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -10406,7 +10419,7 @@ pub mod pacing_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -10590,11 +10603,11 @@ pub mod witness_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -10633,7 +10646,7 @@ pub mod witness_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -10641,7 +10654,7 @@ pub mod witness_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -10706,8 +10719,8 @@ pub mod witness_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -10733,7 +10746,7 @@ pub mod witness_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -10741,7 +10754,7 @@ pub mod witness_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -10996,11 +11009,11 @@ pub mod usage_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -11039,7 +11052,7 @@ pub mod usage_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -11047,7 +11060,7 @@ pub mod usage_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -11145,8 +11158,8 @@ pub mod usage_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -11172,7 +11185,7 @@ pub mod usage_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -11180,7 +11193,7 @@ pub mod usage_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -11406,11 +11419,11 @@ pub mod vault_keys_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -11449,7 +11462,7 @@ pub mod vault_keys_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -11457,7 +11470,7 @@ pub mod vault_keys_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -11598,8 +11611,8 @@ pub mod vault_keys_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -11625,7 +11638,7 @@ pub mod vault_keys_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -11633,7 +11646,7 @@ pub mod vault_keys_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -12014,11 +12027,11 @@ pub mod phones_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -12057,7 +12070,7 @@ pub mod phones_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -12065,7 +12078,7 @@ pub mod phones_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -12133,8 +12146,8 @@ pub mod phones_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -12160,7 +12173,7 @@ pub mod phones_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -12168,7 +12181,7 @@ pub mod phones_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -12310,11 +12323,11 @@ pub mod sip_relay_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -12353,7 +12366,7 @@ pub mod sip_relay_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -12361,7 +12374,7 @@ pub mod sip_relay_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -12481,8 +12494,8 @@ pub mod sip_relay_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -12508,7 +12521,7 @@ pub mod sip_relay_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -12516,7 +12529,7 @@ pub mod sip_relay_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -12890,11 +12903,11 @@ pub mod nodes_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -12933,7 +12946,7 @@ pub mod nodes_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -12941,7 +12954,7 @@ pub mod nodes_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -13006,8 +13019,8 @@ pub mod nodes_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -13033,7 +13046,7 @@ pub mod nodes_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -13041,7 +13054,7 @@ pub mod nodes_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -13218,11 +13231,11 @@ pub mod outboxes_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -13261,7 +13274,7 @@ pub mod outboxes_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -13269,7 +13282,7 @@ pub mod outboxes_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -13390,8 +13403,8 @@ pub mod outboxes_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -13417,7 +13430,7 @@ pub mod outboxes_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -13425,7 +13438,7 @@ pub mod outboxes_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);
@@ -13682,11 +13695,11 @@ pub mod webhook_copies_client {
         <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
     {
         pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
+            let inner = tonic::client::Grpc::new(inner).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            let inner = tonic::client::Grpc::with_origin(inner, origin).max_decoding_message_size(crate::message_size::MAX_MESSAGE_LEN).max_encoding_message_size(crate::message_size::MAX_MESSAGE_LEN);
             Self { inner }
         }
         pub fn with_interceptor<F>(
@@ -13725,7 +13738,7 @@ pub mod webhook_copies_client {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_decoding_message_size(limit);
@@ -13733,7 +13746,7 @@ pub mod webhook_copies_client {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
@@ -13839,8 +13852,8 @@ pub mod webhook_copies_server {
                 inner,
                 accept_compression_encodings: Default::default(),
                 send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
+                max_decoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
+                max_encoding_message_size: Some(crate::message_size::MAX_MESSAGE_LEN),
             }
         }
         pub fn with_interceptor<F>(
@@ -13866,7 +13879,7 @@ pub mod webhook_copies_server {
         }
         /// Limits the maximum size of a decoded message.
         ///
-        /// Default: `4MB`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
             self.max_decoding_message_size = Some(limit);
@@ -13874,7 +13887,7 @@ pub mod webhook_copies_server {
         }
         /// Limits the maximum size of an encoded message.
         ///
-        /// Default: `usize::MAX`
+        /// Default: `MAX_MESSAGE_LEN`
         #[must_use]
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.max_encoding_message_size = Some(limit);

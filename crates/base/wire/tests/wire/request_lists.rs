@@ -18,7 +18,7 @@ fn check_draft(kind: Option<object::Kind>, count: usize) -> [Result<(), Undecode
     let request = ApplyRequest {
         draft: Some(Draft {
             objects: vec![object; count],
-            prune: false,
+            ..Draft::default()
         }),
         ..ApplyRequest::default()
     };

@@ -95,6 +95,7 @@ pub(crate) const UPDATE_KEY: Method<wire::admin::UpdateKeyRequest, wire::admin::
 pub(crate) const REVOKE_KEY: Method<wire::admin::RevokeKeyRequest, wire::admin::Key> = Method::new("tandem.admin.v1.Admin", "RevokeKey");
 pub(crate) const CREATE_PROJECT: Method<wire::admin::CreateProjectRequest, wire::admin::CreateProjectResponse> = Method::new("tandem.admin.v1.Admin", "CreateProject");
 pub(crate) const UPDATE_PROJECT: Method<wire::admin::UpdateProjectRequest, wire::admin::Project> = Method::new("tandem.admin.v1.Admin", "UpdateProject");
+pub(crate) const UPDATE_PROJECT_NUMBERS: Method<wire::admin::ProjectNumbers, wire::admin::UpdateProjectNumbersResponse> = Method::new("tandem.admin.v1.Admin", "UpdateProjectNumbers");
 pub(crate) const GET_PROJECT: Method<wire::admin::GetProjectRequest, wire::admin::Project> = Method::new("tandem.admin.v1.Admin", "GetProject");
 pub(crate) const LIST_PROJECTS: Method<wire::admin::ListProjectsRequest, wire::admin::ListProjectsResponse> = Method::new("tandem.admin.v1.Admin", "ListProjects");
 pub(crate) const REQUIRE_RESERVATIONS: Method<wire::admin::RequireReservationsRequest, wire::admin::RequireReservationsResponse> = Method::new("tandem.admin.v1.Admin", "RequireReservations");

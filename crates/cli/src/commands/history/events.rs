@@ -34,7 +34,15 @@ const COLUMNS: &[Column<Event>] = &[
     ("NAME", |event| Cell::text(&event.change.name)),
     ("COMMENT", |event| Cell::text(&event.entry.comment)),
 ];
-const PROJECT: Column<Event> = ("PROJECT", |event| Cell::text(&event.entry.project));
+const PROJECT: Column<Event> = ("PROJECT", |event| {
+    Cell::text(
+        &event
+            .change
+            .in_project
+            .as_ref()
+            .or(event.entry.project.as_ref()),
+    )
+});
 const WIDE: &[Column<Event>] = &[
     ("IDENTITY", |event| Cell::text(&event.entry.identity)),
     ("SOURCE", |event| Cell::text(&event.entry.source)),
@@ -55,7 +63,7 @@ pub(super) struct EventsArgs {
     /// Wait for new events, as `tandem history watch` always does
     #[arg(short, long, visible_alias = "watch", short_alias = 'w')]
     follow: bool,
-    /// Include the changes of all projects; only for admins of the default project
+    /// Include the changes of all projects; only for keys that act in all projects
     #[arg(long)]
     all_projects: bool,
 
@@ -99,6 +107,7 @@ pub(super) fn run(args: &EventsArgs, out: &mut dyn Write) -> Result<(), CliError
             kind,
             id,
             all_projects: args.all_projects,
+            former_values: true,
             ..ListHistoryRequest::default()
         },
         table: Table::new(args.common.output.format(), COLUMNS, WIDE)
@@ -163,9 +172,9 @@ impl Feed<'_> {
             let seen = self.seen.to_string();
             match self.wait().and_then(|()| self.print_after(&seen)) {
                 Ok(()) => failures = 0,
-                // The wait has expired without a new revision, which is not a failure.
+                // The wait has expired without a new revision, which is not a failure. But an isolated node would miss one.
                 Err(CliError::Client(ClientError::Refused { meta, .. }))
-                    if meta.contains_key("wait_revision") =>
+                    if meta.contains_key("wait_revision") && !meta.contains_key("isolated") =>
                 {
                     failures = 0
                 }

@@ -55,6 +55,7 @@ pub(super) fn run(args: &GetArgs, out: &mut dyn Write) -> Result<(), CliError> {
         kind,
         id,
         at: args.at.clone().unwrap_or_default(),
+        include_projects: true,
         ..GetObjectsRequest::default()
     };
     let response = if !request.id.is_empty() {

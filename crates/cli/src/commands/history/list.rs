@@ -37,13 +37,16 @@ pub struct HistoryArgs {
     /// Begin with the oldest revision
     #[arg(long)]
     reverse: bool,
+    /// Include the changes of all projects; only for keys that act in all projects
+    #[arg(long)]
+    all_projects: bool,
     #[command(flatten)]
     common: Common,
 }
 
 #[derive(Debug, Subcommand)]
 enum HistoryCommand {
-    /// Show trunks, rules, accounts, routes and webhooks, now or in the past
+    /// Show trunks, rules, accounts, routes, webhooks and projects, now or in the past
     Get(get::GetArgs),
     /// List the events that changed them
     Events(events::EventsArgs),
@@ -75,6 +78,8 @@ fn list(args: &HistoryArgs, out: &mut dyn Write) -> Result<(), CliError> {
         after: args.since.clone().unwrap_or_default(),
         until: args.until.clone().unwrap_or_default(),
         oldest_first: args.reverse,
+        all_projects: args.all_projects,
+        former_values: true,
         ..ListHistoryRequest::default()
     };
     if !output.is_text() {
@@ -105,11 +110,13 @@ fn write_entry(entry: &HistoryEntry, out: &mut dyn Write) -> Result<(), CliError
         age(&time),
         Style::Dim.paint(&time)
     )?;
+    let project = entry.project.clone().unwrap_or_default();
     let parts = [
         ("By", &entry.actor),
         (" as", &entry.identity),
         (" from", &entry.source),
         (" with", &entry.user_agent),
+        ("\nProject:", &project),
         ("\nComment:", &entry.comment),
     ];
     for (label, text) in parts {
@@ -123,6 +130,13 @@ fn write_entry(entry: &HistoryEntry, out: &mut dyn Write) -> Result<(), CliError
         writeln!(
             out,
             "… and {more} more: see `tandem diff {before} {revision}`"
+        )?;
+    }
+    if let Some(count) = entry.other_projects {
+        let noun = if count == 1 { "project" } else { "projects" };
+        writeln!(
+            out,
+            "… and objects in {count} other {noun}: add --all-projects to see them"
         )?;
     }
     Ok(writeln!(out)?)

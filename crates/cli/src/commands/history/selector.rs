@@ -1,13 +1,14 @@
 //! The arguments that select objects by kind and id.
 
 use clap::Args;
+use tandem_wire::admin::GetProjectRequest;
 
 use crate::CliError;
-use crate::client::Connection;
+use crate::client::{Client, Connection, methods};
 use crate::names::Named;
 
 /// The words for kinds of objects, with their names in the API.
-const KINDS: [(&str, &str); 8] = [
+const KINDS: [(&str, &str); 9] = [
     ("trunk", "trunk"),
     ("inbound-trunk", "inbound_trunk"),
     ("outbound-trunk", "outbound_trunk"),
@@ -16,14 +17,15 @@ const KINDS: [(&str, &str); 8] = [
     ("account", "account"),
     ("route", "country_route"),
     ("webhook", "webhook"),
+    ("project", "project"),
 ];
 
 /// Selects all objects, those of one kind, or one object.
 #[derive(Debug, Args)]
 pub(super) struct Selector {
-    /// Only this kind: trunk, inbound-trunk, outbound-trunk, route-set, rule, account, route or webhook. May be omitted
+    /// Only this kind: trunk, inbound-trunk, outbound-trunk, route-set, rule, account, route, webhook or project. May be omitted
     kind: Option<String>,
-    /// Only the object with this id, the trunk, route set or rule with this name, the account of this user, or the route of this country
+    /// Only the object with this id, the trunk, route set, rule or project with this name, the account of this user, or the route of this country
     #[arg(value_name = "NAME|ID")]
     id: Option<String>,
 }
@@ -78,6 +80,15 @@ fn identify(connection: &Connection, kind: &str, text: &str) -> Result<String, C
         "account" => Named::ACCOUNT,
         "webhook" => Named::WEBHOOK,
         "" => Named::OBJECT,
+        "project" if !text.is_empty() => {
+            let request = GetProjectRequest {
+                id: text.to_owned(),
+            };
+            return Ok(Client::new(connection)?
+                .call(&methods::GET_PROJECT, &request)?
+                .id
+                .clone());
+        }
         _ => return Ok(text.to_owned()),
     };
     named.id_in_history(connection, kind, text)

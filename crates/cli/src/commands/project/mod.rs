@@ -8,8 +8,8 @@ use std::io::Write;
 
 use clap::{Args, Subcommand};
 use tandem_wire::admin::{
-    CreateProjectRequest, GetProjectRequest, ListProjectsRequest, ProjectSettings,
-    RequireReservationsRequest, UpdateProjectRequest,
+    CreateProjectRequest, GetProjectRequest, ListProjectsRequest, ProjectLimits, ProjectNumbers,
+    ProjectSettings, RequireReservationsRequest, UpdateProjectRequest,
 };
 
 use super::key;
@@ -77,6 +77,12 @@ pub struct UpdateArgs {
     /// A label for people
     #[arg(long)]
     name: Option<String>,
+    /// Reserve these numbers, prefixes and ranges too, and keep the others
+    #[arg(long, value_delimiter = ',', value_name = "NUMBERS")]
+    add_numbers: Vec<String>,
+    /// Stop reserving these, and keep the others
+    #[arg(long, value_delimiter = ',', value_name = "NUMBERS")]
+    remove_numbers: Vec<String>,
     #[command(flatten)]
     settings: Settings,
     #[command(flatten)]
@@ -117,6 +123,11 @@ pub(crate) fn run(command: ProjectCommand, out: &mut dyn Write) -> Result<(), Cl
         ProjectCommand::Create(args) => create(*args, out),
         ProjectCommand::List(view) => list(&view, out),
         ProjectCommand::Get(args) => get(args, out),
+        ProjectCommand::Update(args)
+            if !args.add_numbers.is_empty() || !args.remove_numbers.is_empty() =>
+        {
+            update_numbers(*args, out)
+        }
         ProjectCommand::Update(args) => update(
             args.id,
             args.settings.into_wire(args.name),
@@ -197,6 +208,34 @@ fn update(
     let project = write.client()?.call(&methods::UPDATE_PROJECT, &request)?;
     show(&write.common.output, project.json(), out, |_| {
         record(project.json())
+    })
+}
+
+fn update_numbers(args: UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    let mut others = args.settings.into_wire(args.name);
+    others
+        .limits
+        .take_if(|limits| *limits == ProjectLimits::default());
+    if others != ProjectSettings::default() {
+        return Err(CliError::new(
+            "--add-numbers and --remove-numbers cannot be combined with other settings",
+            "change those with a second command, or use `tandem apply`",
+        ));
+    }
+    let request = ProjectNumbers {
+        project: args.id,
+        add: args.add_numbers,
+        remove: args.remove_numbers,
+    };
+    let answer = args
+        .write
+        .client()?
+        .call(&methods::UPDATE_PROJECT_NUMBERS, &request)?;
+    show(&args.write.common.output, answer.json(), out, |_| {
+        format!(
+            "saved {}; reserved numbers: {}\n",
+            answer.id, answer.number_count
+        )
     })
 }
 

@@ -259,10 +259,14 @@ impl ClusterCatalog {
     /// Applies a recorded envelope. Only the log's state machine calls this.
     pub fn apply(&mut self, envelope: &Envelope) {
         let project = envelope.actor.project;
-        let updates = |cluster: &Self| {
-            cluster
-                .of_project(project)
-                .map_or(0, ProjectCatalog::index_updates)
+        let others = envelope.other_projects();
+        let updates = |cluster: &Self| -> u64 {
+            others
+                .iter()
+                .chain([&project])
+                .filter_map(|project| cluster.of_project(*project))
+                .map(ProjectCatalog::index_updates)
+                .sum()
         };
         let updates_before = updates(self);
         for event in &envelope.events {
@@ -280,6 +284,19 @@ impl ClusterCatalog {
         if !envelope.is_bookkeeping() {
             self.note_change_of(project, self.revision());
         }
+        for other in others {
+            self.note_change_of(other, self.revision());
+        }
+    }
+
+    /// A copy at the same revision, with events of the default project that are not recorded yet.
+    #[must_use]
+    pub fn assuming(&self, events: &[Event]) -> Self {
+        let mut cluster = self.clone();
+        for event in events {
+            cluster.fold_in(ProjectId::DEFAULT, event);
+        }
+        cluster
     }
 
     /// Applies an event that was decided in a project, without advancing the revision.
@@ -291,6 +308,7 @@ impl ClusterCatalog {
                     self.lend_carriers(project);
                 }
             }
+            Event::InProject(other, event) => self.fold_in(*other, event),
             Event::Trust(event) => self.trust.fold(event),
             Event::Joining(event) => self.joining.fold(event),
             Event::ApiKey(event) => self.api_keys.fold(event),

@@ -4,13 +4,12 @@
 //! credentials of a call tell their trunks apart.
 
 use std::collections::HashSet;
-use std::net::{IpAddr, Ipv6Addr};
 
 use tandem_model::{
-    AllowedAddress, InboundTrunk, InboundTrunkSpec, PhoneNumber, ProjectId, ProjectSpec, TrunkId,
-    missing_numbers,
+    InboundTrunk, InboundTrunkSpec, PhoneNumber, ProjectId, ProjectSpec, TrunkId, missing_numbers,
 };
 
+use crate::claims::have_common_source;
 use crate::number_owners::NumberOwners;
 use crate::{ClusterCatalog, Event, ProjectCatalog, Refusal};
 
@@ -48,12 +47,11 @@ pub(super) fn check_reservations(
     cluster: &ClusterCatalog,
     project: ProjectId,
     spec: &ProjectSpec,
-    before: &ProjectSpec,
+    added: &[&PhoneNumber],
 ) -> Result<(), Refusal> {
-    let added = missing_numbers(&spec.numbers, &before.numbers);
-    overlap_with_projects(cluster, project, &added)
+    overlap_with_projects(cluster, project, added)
         .or_else(|| {
-            overlap_with_default(cluster, project, &added, |id, _| spec.carriers.contains(id))
+            overlap_with_default(cluster, project, added, |id, _| spec.carriers.contains(id))
         })
         .map_or(Ok(()), |overlap| Err(overlap.refusal(ProjectId::DEFAULT)))
 }
@@ -145,7 +143,7 @@ fn overlap_with_default<'a>(
         .inbound_trunks()
         .find_map(|trunk| {
             trunk.spec.numbers.iter().find(|listed| {
-                wanted.rival(owner, listed).is_some() && !is_shared(&trunk.id, listed)
+                !is_shared(&trunk.id, listed) && wanted.rival(owner, listed).is_some()
             })
         })?;
     let listed = NumberOwners::of(owner, [listed]);
@@ -205,31 +203,6 @@ fn has_default_challenge(spec: &InboundTrunkSpec) -> bool {
             .options
             .as_ref()
             .is_none_or(|options| options.digests.is_none())
-}
-
-/// An empty list admits every source.
-fn have_common_source(one: &[AllowedAddress], other: &[AllowedAddress]) -> bool {
-    let overlaps_other =
-        |address: &AllowedAddress| other.iter().any(|other| overlap(address, other));
-    one.is_empty() || other.is_empty() || one.iter().any(overlaps_other)
-}
-
-/// Of two networks that overlap, one has the first address of the other.
-fn overlap(one: &AllowedAddress, other: &AllowedAddress) -> bool {
-    let has_start_of = |outer: &AllowedAddress, inner: &AllowedAddress| {
-        let outer = outer.network();
-        (as_ipv6(outer.network())..=as_ipv6(outer.broadcast()))
-            .contains(&as_ipv6(inner.network().network()))
-    };
-    has_start_of(one, other) || has_start_of(other, one)
-}
-
-/// The matcher compares addresses in this form, in which `::/0` also has all IPv4 addresses.
-fn as_ipv6(address: IpAddr) -> Ipv6Addr {
-    match address {
-        IpAddr::V4(address) => address.to_ipv6_mapped(),
-        IpAddr::V6(address) => address,
-    }
 }
 
 fn unavailable(number: &PhoneNumber) -> Refusal {

@@ -3,15 +3,16 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    ApiKeyForm, ApiKeySpec, Project, ProjectId, ProjectSpec, ProjectState, Role, Sealed,
+    ApiKeyForm, ApiKeySpec, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Role,
+    Sealed, missing_numbers,
 };
 
 use super::{api_key, first_free, ownership};
 use crate::object::stamps;
 use crate::validate::check_numbers_with_blocks;
 use crate::{
-    ClusterCatalog, Event, Facts, ObjectId, ProjectCatalog, ProjectCommand, ProjectEvent,
-    ProjectUpdate, Projects, Refusal, RunningCalls, lent_references,
+    ClusterCatalog, Event, Facts, ObjectId, ProjectCatalog, ProjectCommand, ProjectEdit,
+    ProjectEvent, ProjectUpdate, Projects, Refusal, RunningCalls, lent_references,
 };
 
 /// The longest name, in characters, as at Twilio.
@@ -19,18 +20,23 @@ const MAX_NAME_LEN: usize = 64;
 /// The longest domain, in bytes (RFC 1035 §2.3.4).
 const MAX_DOMAIN_LEN: usize = 253;
 
+const UNKNOWN_PROJECT: Refusal = Refusal::NotFound {
+    text: "there is no project with this id: see `tandem project list`",
+};
+
 pub(super) fn decide(
     cluster: &ClusterCatalog,
     command: &ProjectCommand,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    api_key::check_requester(cluster.api_keys(), facts)?;
+    api_key::check_provisioner(cluster.api_keys(), facts)?;
     match command {
         ProjectCommand::Create(settings, secret, form) => {
             create(cluster, settings, secret, *form, facts)
         }
         ProjectCommand::Update(id, change) => update(cluster, *id, change, facts),
         ProjectCommand::RequireReservations(is_required) => {
+            api_key::check_requester(cluster.api_keys(), facts)?;
             let is_change = *is_required != cluster.projects().requires_reservations();
             let event = Event::Project(ProjectEvent::ReservationsRequired(*is_required));
             Ok(Vec::from_iter(is_change.then_some(event)))
@@ -45,19 +51,32 @@ fn create(
     form: ApiKeyForm,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    let projects = cluster.projects();
-    if projects.len() >= Projects::MAX {
+    let id = first_free(facts.random, ProjectId::from_random, |id| {
+        cluster.projects().get(*id).is_none()
+    });
+    let before = ProjectSpec::default();
+    let spec = settings.applied_to(&before);
+    let added = Vec::from_iter(&spec.numbers);
+    check_spec(cluster.projects(), id, &spec, &added)?;
+    check_shared(cluster, id, &spec, &before, &added)?;
+    created(cluster, id, spec, secret, form, facts)
+}
+
+fn created(
+    cluster: &ClusterCatalog,
+    id: ProjectId,
+    spec: ProjectSpec,
+    secret: &Sealed,
+    form: ApiKeyForm,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    if cluster.projects().len() >= Projects::MAX {
         let text = format!(
             "there are {} projects, which is the maximum: use another cluster",
             Projects::MAX
         );
         return Err(Refusal::invalid("project", text));
     }
-    let id = first_free(facts.random, ProjectId::from_random, |id| {
-        projects.get(*id).is_none()
-    });
-    let spec = settings.applied_to(&ProjectSpec::default());
-    check_spec(cluster, id, &spec, &ProjectSpec::default())?;
     let first = ApiKeySpec::new(Role::Editor, "first key");
     let key = api_key::create(cluster.api_keys(), id, &first, secret, form, facts)?;
     let project = Project {
@@ -78,12 +97,8 @@ fn update(
     change: &ProjectUpdate,
     facts: &Facts,
 ) -> Result<Vec<Event>, Refusal> {
-    let text = "there is no project with this id: see `tandem project list`";
-    let stored = cluster
-        .projects()
-        .get(id)
-        .ok_or(Refusal::NotFound { text })?;
-    let spec = change.applied_to(&stored.spec);
+    let stored = cluster.projects().get(id).ok_or(UNKNOWN_PROJECT)?;
+    let spec = spec_after(cluster, stored, change)?;
     if spec == stored.spec {
         return Ok(Vec::new());
     }
@@ -94,23 +109,117 @@ fn update(
         ..ProjectUpdate::default()
     };
     if *change != only_state {
-        check_spec(cluster, id, &spec, &stored.spec)?;
+        let added = match change.numbers {
+            Some(_) => missing_numbers(&spec.numbers, &stored.spec.numbers),
+            None => Vec::from_iter(&change.added_numbers),
+        };
+        check_spec(cluster.projects(), id, &spec, &added)?;
+        check_shared(cluster, id, &spec, &stored.spec, &added)?;
     }
-    lent_references::check_withdrawals(cluster, id, &stored.spec, &spec)?;
+    let operator = cluster.default_project();
+    lent_references::check_withdrawals(cluster, operator, id, &stored.spec, &spec)?;
     let is_closed = spec.state == ProjectState::Closed;
-    let project = Project {
-        stamps: stamps(Some(stored.stamps), facts.recorded_at),
-        spec,
-        ..Project::clone(stored)
-    };
+    if is_closed {
+        api_key::check_may_close(cluster.api_keys(), facts)?;
+    }
     let revocations = cluster
         .api_keys()
         .of_project(id)
         .filter(|_| is_closed)
         .filter_map(|key| api_key::revoke(key, RunningCalls::End, facts.recorded_at));
-    let mut events = vec![Event::Project(ProjectEvent::Set(Arc::new(project)))];
+    let mut events = vec![updated(stored, spec, facts)];
     events.extend(revocations.map(Event::ApiKey));
     Ok(events)
+}
+
+fn updated(stored: &Project, spec: ProjectSpec, facts: &Facts) -> Event {
+    let mut project = stored.with_spec(spec);
+    project.stamps = stamps(Some(stored.stamps), facts.recorded_at);
+    Event::Project(ProjectEvent::Set(Arc::new(project)))
+}
+
+/// Refuses to remove a number that a prefix or range of the list would go on reserving.
+fn spec_after(
+    cluster: &ClusterCatalog,
+    stored: &Project,
+    change: &ProjectUpdate,
+) -> Result<ProjectSpec, Refusal> {
+    let catalog = cluster.view_or_closed(stored.id);
+    check_numbers_with_blocks("numbers", &change.removed_numbers)?;
+    let unlisted = match (&change.numbers, &change.removed_numbers[..]) {
+        (Some(_), _) | (None, []) => Vec::new(),
+        (None, removed) => missing_numbers(removed, &stored.spec.numbers),
+    };
+    if let Some(entry) = unlisted.iter().find(|entry| catalog.has_reserved(entry)) {
+        let text = format!(
+            "{:?} is reserved by a prefix or range: remove that one, and add the parts that stay",
+            entry.as_str()
+        );
+        return Err(Refusal::invalid("numbers", text));
+    }
+    Ok(change.applied_knowing(&stored.spec, |entry| catalog.has_reserved(entry)))
+}
+
+/// The events for one project of a transaction. [`check_edited`] must follow in the transaction's final state.
+pub(super) fn edit(
+    cluster: &ClusterCatalog,
+    id: ProjectId,
+    edit: &ProjectEdit,
+    facts: &Facts,
+) -> Result<Vec<Event>, Refusal> {
+    let stored = cluster.projects().get(id);
+    let spec = match (edit, stored) {
+        (ProjectEdit::Create(change, _) | ProjectEdit::Update(change), Some(stored)) => {
+            spec_after(cluster, stored, change)?
+        }
+        (ProjectEdit::Rollback(rollback), Some(stored)) => {
+            check_open(stored)?;
+            rollback
+                .applied_to(&stored.spec)
+                .map_err(|field| Refusal::Conflict {
+                    other: id.to_string(),
+                    text: format!(
+                        "{field} has changed again: force the rollback to discard that change"
+                    ),
+                })?
+        }
+        (ProjectEdit::Create(settings, _), None) if !id.is_default() => {
+            settings.applied_to(&ProjectSpec::default())
+        }
+        (_, None) => return Err(UNKNOWN_PROJECT),
+    };
+    if stored.is_some_and(|stored| stored.spec == spec) {
+        return Ok(Vec::new());
+    }
+    api_key::check_provisioner(cluster.api_keys(), facts)?;
+    if spec.state == ProjectState::Closed {
+        let text = "state is closed, but a draft or a rollback never closes a project: use `tandem project close`";
+        return Err(Refusal::invalid("state", text));
+    }
+    let before = stored.map_or(&[][..], |stored| &stored.spec.numbers);
+    let added = missing_numbers(&spec.numbers, before);
+    check_spec(cluster.projects(), id, &spec, &added)?;
+    if let (ProjectEdit::Create(_, secret), None) = (edit, stored) {
+        return created(cluster, id, spec, secret, ApiKeyForm::LiveKit, facts);
+    }
+    let stored = stored.ok_or(UNKNOWN_PROJECT)?;
+    check_open(stored)?;
+    Ok(vec![updated(stored, spec, facts)])
+}
+
+/// Checks a project that a transaction has changed against the others. The catalogs are those before and after all of it.
+pub(super) fn check_edited(
+    before: &ClusterCatalog,
+    after: &ClusterCatalog,
+    project: &Project,
+) -> Result<(), Refusal> {
+    let empty = ProjectSpec::default();
+    let former = before.projects().get(project.id);
+    let former = former.map_or(&empty, |former| &former.spec);
+    let added = missing_numbers(&project.spec.numbers, &former.numbers);
+    check_shared(after, project.id, &project.spec, former, &added)?;
+    let operator = before.default_project();
+    lent_references::check_withdrawals(after, operator, project.id, former, &project.spec)
 }
 
 fn check_open(project: &Project) -> Result<(), Refusal> {
@@ -124,11 +233,12 @@ fn check_open(project: &Project) -> Result<(), Refusal> {
     Err(Refusal::invalid("project", text))
 }
 
+/// `added` are the numbers that the project did not have before.
 fn check_spec(
-    cluster: &ClusterCatalog,
+    projects: &Projects,
     id: ProjectId,
     spec: &ProjectSpec,
-    before: &ProjectSpec,
+    added: &[&PhoneNumber],
 ) -> Result<(), Refusal> {
     if spec.name.chars().count() > MAX_NAME_LEN || spec.name.contains(char::is_control) {
         let text = format!(
@@ -137,7 +247,20 @@ fn check_spec(
         );
         return Err(Refusal::invalid("name", text));
     }
-    check_domain(cluster.projects(), id, &spec.domain)?;
+    check_domain(projects, id, &spec.domain)?;
+    added
+        .iter()
+        .try_for_each(|entry| check_numbers_with_blocks("numbers", std::slice::from_ref(*entry)))
+}
+
+/// Checks the new carriers and numbers of a project against the operator's trunks and the other projects.
+fn check_shared(
+    cluster: &ClusterCatalog,
+    id: ProjectId,
+    spec: &ProjectSpec,
+    before: &ProjectSpec,
+    added: &[&PhoneNumber],
+) -> Result<(), Refusal> {
     let is_unknown =
         |id| !before.carriers.contains(id) && cluster.default_project().carrier(id).is_none();
     if let Some(unknown) = spec.carriers.iter().find(|id| is_unknown(id)) {
@@ -146,8 +269,7 @@ fn check_spec(
         );
         return Err(Refusal::invalid("carriers", text));
     }
-    check_numbers_with_blocks("numbers", &spec.numbers)?;
-    ownership::check_reservations(cluster, id, spec, before)
+    ownership::check_reservations(cluster, id, spec, added)
 }
 
 fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), Refusal> {
@@ -169,7 +291,7 @@ fn check_domain(projects: &Projects, id: ProjectId, domain: &str) -> Result<(), 
     }
 }
 
-/// Checks the events that a command has led to in the catalog `own`, against the other projects.
+/// Checks that a project may record the events that a command has led to in its catalog `own`, and that their ids are free.
 pub(super) fn check_events(
     cluster: &ClusterCatalog,
     own: &ProjectCatalog,
@@ -181,8 +303,19 @@ pub(super) fn check_events(
     if cluster.projects().is_empty() {
         return Ok(());
     }
-    for event in events {
-        check_id(cluster, own, event)?;
+    events
+        .iter()
+        .try_for_each(|event| check_id(cluster, own, event))
+}
+
+/// Checks that events in the catalog `own` take no number and no carrier from another project.
+pub(super) fn check_claims(
+    cluster: &ClusterCatalog,
+    own: &ProjectCatalog,
+    events: &[Event],
+) -> Result<(), Refusal> {
+    if cluster.projects().is_empty() {
+        return Ok(());
     }
     if own.project_id().is_default() {
         lent_references::check_deletions(cluster, events)?;

@@ -41,8 +41,17 @@ fn actor(actor: wire::Actor) -> Parsed<Actor> {
 }
 
 pub(super) fn event(event: wire::Event) -> Parsed<Event> {
+    let project = required(ProjectId::from_field(&event.in_project), "event.in_project")?;
+    let local = local_event(event.kind.ok_or(invalid("event.kind"))?)?;
+    if project.is_default() {
+        return Ok(local);
+    }
+    Ok(Event::InProject(project, Box::new(local)))
+}
+
+fn local_event(kind: event::Kind) -> Parsed<Event> {
     use event::Kind;
-    Ok(match event.kind.ok_or(invalid("event.kind"))? {
+    Ok(match kind {
         Kind::InboundTrunkCreated(trunk) => {
             Event::InboundTrunkCreated(decode_inbound_trunk(trunk)?)
         }

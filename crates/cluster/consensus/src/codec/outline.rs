@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use prost::{Message as _, decode_length_delimiter};
 use tandem_catalog::Envelope;
+use tandem_model::ProjectId;
 
 use super::{DecodeError, from_wire};
 use crate::generated::events as wire;
@@ -21,6 +22,7 @@ const ID: usize = 1;
 const POLICY_TESTS: usize = 16;
 const PROJECT: usize = 170;
 const DELTA: usize = 180;
+const IN_PROJECT: usize = 181;
 /// The field of `ProjectEvent` that has a project.
 const PROJECT_SET: usize = 1;
 /// The first two fields of `Delta`.
@@ -44,6 +46,8 @@ pub(crate) struct EventOutline<'a> {
     /// Kind and id; `None` for settings of the whole cluster.
     pub(crate) object: Option<(ObjectKind, &'a [u8])>,
     pub(crate) setting: Option<Setting<'a>>,
+    /// The project that the event belongs to, if that is not the actor's.
+    pub(crate) in_project: Option<ProjectId>,
     pub(crate) is_deletion: bool,
     pub(crate) is_delta: bool,
 }
@@ -52,6 +56,15 @@ impl<'a> EventOutline<'a> {
     /// The outline of an event that is stored alone, as in a snapshot.
     pub(crate) fn from_event(bytes: &'a [u8]) -> Result<Self, DecodeError> {
         event(bytes, bytes.len())
+    }
+
+    /// The [bit](ObjectKind::bit) of the kind that the event changes; 0 if no filter selects it.
+    pub(crate) fn kind_bit(&self) -> u8 {
+        match (self.object, self.setting) {
+            (Some((kind, _)), _) => kind.bit(),
+            (None, Some(Setting::Project(_))) => ObjectKind::Project.bit(),
+            (None, Some(Setting::PolicyTests) | None) => 0,
+        }
     }
 }
 
@@ -95,6 +108,15 @@ impl<'a> Outline<'a> {
 fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> {
     let bytes = end - event.len()..end;
     let (mut number, mut value) = take_field(&mut event)?;
+    let in_project = match (!event.is_empty())
+        .then(|| take_field(&mut event))
+        .transpose()?
+    {
+        Some((IN_PROJECT, id)) => {
+            Some(ProjectId::parse(&String::from_utf8_lossy(id)).ok_or(MALFORMED)?)
+        }
+        Some(_) | None => None,
+    };
     let is_delta = number == DELTA;
     if is_delta {
         number = decode_length_delimiter(take_expected(&mut value, DELTA_KIND)?)?;
@@ -130,6 +152,7 @@ fn event(mut event: &[u8], end: usize) -> Result<EventOutline<'_>, DecodeError> 
         bytes,
         object,
         setting,
+        in_project,
         is_deletion,
         is_delta,
     })

@@ -21,6 +21,9 @@ pub(crate) const MIN_DELTA_EVENT_BYTES: usize = 1_024;
 /// thousandth of the subject's size to the average change.
 pub(super) const MAX_CHAIN_LENGTH: u32 = 1_000;
 
+/// From this many numbers on, the delta of a project is found without encoding the project.
+const MIN_LONG_LIST_LEN: usize = 1_000;
+
 /// An envelope that is decoded as far as possible without the former versions of its subjects.
 #[derive(Clone)]
 pub(crate) struct StoredEnvelope {
@@ -77,6 +80,32 @@ impl StoredEnvelope {
             ..envelope.clone()
         });
         Some(Self { partial, deltas })
+    }
+
+    /// As [`Self::with_deltas`], for an envelope that only makes a small change to a project with many numbers; else `None`.
+    pub(crate) fn with_project_delta(
+        schema: Schema,
+        envelope: &Envelope,
+        cluster: &ClusterCatalog,
+    ) -> Option<Self> {
+        let [Event::Project(ProjectEvent::Set(new))] = &envelope.events[..] else {
+            return None;
+        };
+        let chain = Subject::Project(new.id).chain_key(envelope.actor.project);
+        let former = cluster.projects().get(new.id)?;
+        if former.spec.numbers.len() < MIN_LONG_LIST_LEN
+            || cluster.delta_chains().length(chain) >= MAX_CHAIN_LENGTH
+        {
+            return None;
+        }
+        let delta = Delta::between_projects(schema, former, new)?;
+        Some(Self {
+            partial: Arc::new(Envelope {
+                events: Vec::new(),
+                ..envelope.clone()
+            }),
+            deltas: BTreeMap::from([(0, Arc::new(delta))]),
+        })
     }
 
     /// Fails when anything in the bytes is unknown to this release. The values in a delta are checked when it is resolved.
@@ -160,9 +189,16 @@ impl StoredEnvelope {
         }
         let project = self.partial.actor.project;
         let continued: HashSet<_> = self.deltas.values().map(|delta| delta.subject()).collect();
-        for subject in self.partial.events.iter().filter_map(Subject::from_event) {
-            if !continued.contains(&subject) {
-                chains.end(subject.chain_key(project));
+        for (owner, event) in self
+            .partial
+            .events
+            .iter()
+            .map(|event| event.located(project))
+        {
+            if let Some(subject) = Subject::from_event(event)
+                && (owner != project || !continued.contains(&subject))
+            {
+                chains.end(subject.chain_key(owner));
             }
         }
         for subject in continued {

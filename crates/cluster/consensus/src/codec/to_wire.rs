@@ -37,6 +37,12 @@ fn actor(actor: &Actor) -> wire::Actor {
 pub(super) fn event(event: &Event) -> wire::Event {
     use event::Kind;
     let kind = match event {
+        Event::InProject(project, local) => {
+            return wire::Event {
+                in_project: project.to_field(),
+                ..self::event(local)
+            };
+        }
         Event::InboundTrunkCreated(trunk) => Kind::InboundTrunkCreated(encode_inbound_trunk(trunk)),
         Event::InboundTrunkUpdated(trunk) => Kind::InboundTrunkUpdated(encode_inbound_trunk(trunk)),
         Event::InboundTrunkDeleted(id) => Kind::InboundTrunkDeleted(id.as_str().to_owned()),
@@ -74,7 +80,10 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::AccountDeleted(id) => Kind::AccountDeleted(id.to_string()),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(super::policy_tests::to_wire(tests)),
     };
-    wire::Event { kind: Some(kind) }
+    wire::Event {
+        kind: Some(kind),
+        in_project: String::new(),
+    }
 }
 
 fn webhook(webhook: &Webhook) -> wire::Webhook {

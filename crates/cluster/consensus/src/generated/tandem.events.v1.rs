@@ -412,6 +412,8 @@ pub struct ApiKeySpec {
     pub connections: u32,
     #[prost(bool, tag = "10")]
     pub own_calls_only: bool,
+    #[prost(bool, tag = "11")]
+    pub all_projects: bool,
 }
 /// Stands for an event that replaces an object, a project or the policy tests: its subject. The former version is the
 /// subject at the revision before the envelope, as an event of the same kind.
@@ -819,6 +821,9 @@ pub struct Actor {
 /// A change of the catalog. Contains the whole object after the change, unless it is a delta.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Event {
+    /// The project whose object changes. Empty for the project of the actor.
+    #[prost(string, tag = "181")]
+    pub in_project: ::prost::alloc::string::String,
     #[prost(
         oneof = "event::Kind",
         tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170, 171, 180"

@@ -31,7 +31,21 @@ impl Filter {
         self.kinds.is_empty() || self.kinds.iter().any(|kind| bits & kind.bit() != 0)
     }
 
-    /// The keys of the selected objects.
+    /// The keys of the selected projects, in the history of `project`.
+    pub(super) fn project_keys(&self, project: ProjectId) -> Option<RangeInclusive<ObjectKey>> {
+        if !project.is_default() || !self.selects_kinds(ObjectKind::Project.bit()) {
+            return None;
+        }
+        Some(match &self.id {
+            Some(id) => {
+                let key = ObjectKey::from_project(id.as_bytes());
+                key..=key
+            }
+            None => ObjectKey::all_projects(),
+        })
+    }
+
+    /// The keys of the selected objects, without projects.
     pub(super) fn keys(
         &self,
         project: ProjectId,

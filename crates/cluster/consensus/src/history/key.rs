@@ -10,8 +10,8 @@ use tandem_model::ProjectId;
 use super::ObjectKind;
 use crate::codec::{EventOutline, Setting};
 
-/// Projects and policy tests are not objects, but their deltas also need their earlier versions. Their keys have these
-/// numbers in place of an [`ObjectKind`], so that no filter selects them.
+/// Projects and policy tests are not objects of a project's catalog. Their keys have these numbers in place of an
+/// [`ObjectKind`], and so follow those of all objects.
 const PROJECT: u8 = 0x80;
 const POLICY_TESTS: u8 = 0x81;
 
@@ -36,14 +36,19 @@ impl ObjectKey {
         Self::from_parts(ProjectId::DEFAULT, PROJECT, id)
     }
 
-    /// The key of an event that was decided in `project`; `None` if the index keeps no versions of it.
-    pub(super) fn from_event(project: ProjectId, event: &EventOutline<'_>) -> Option<Self> {
+    pub(super) fn from_policy_tests(project: ProjectId) -> Self {
+        Self::from_parts(project, POLICY_TESTS, b"")
+    }
+
+    /// The key of an event that was decided in the project `actor`; `None` if the index keeps no versions of it.
+    pub(super) fn from_event(actor: ProjectId, event: &EventOutline<'_>) -> Option<Self> {
+        let project = event.in_project.unwrap_or(actor);
         if let Some((kind, id)) = event.object {
             return Some(Self::new(project, kind, id));
         }
         Some(match event.setting.as_ref()? {
             Setting::Project(id) => Self::from_project(id),
-            Setting::PolicyTests => Self::from_parts(project, POLICY_TESTS, b""),
+            Setting::PolicyTests => Self::from_policy_tests(project),
         })
     }
 
@@ -63,7 +68,14 @@ impl ObjectKey {
     }
 
     pub(super) fn all_of(project: ProjectId, kind: ObjectKind) -> RangeInclusive<Self> {
-        let first = Self::new(project, kind, b"");
+        Self::with_any_id(Self::new(project, kind, b""))
+    }
+
+    pub(super) fn all_projects() -> RangeInclusive<Self> {
+        Self::with_any_id(Self::from_project(b""))
+    }
+
+    fn with_any_id(first: Self) -> RangeInclusive<Self> {
         first..=Self(first.0 | (u128::MAX >> (8 * Self::HEAD)), u128::MAX)
     }
 

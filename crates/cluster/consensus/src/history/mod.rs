@@ -34,4 +34,4 @@ pub(crate) use envelopes::EnvelopeReader;
 pub use filter::Filter;
 pub(crate) use index::Index;
 pub use key::ObjectKey;
-pub use reader::{Entry, History, Order};
+pub use reader::{Entry, History, Order, ProjectChange};

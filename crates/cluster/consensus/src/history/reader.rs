@@ -6,21 +6,24 @@
 
 use std::collections::{BTreeSet, HashSet};
 use std::io;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use tandem_catalog::{
     Actor, Change, ClusterCatalog, Compaction, Cut, Envelope, Event, Object, ProjectCatalog,
-    ProjectEvent, Rotations,
+    Rotations,
 };
-use tandem_model::{Project, ProjectId, ProjectScope, ProjectState, Revision, Timestamp};
+use tandem_model::{
+    PolicyTest, Project, ProjectId, ProjectScope, ProjectState, Revision, Timestamp,
+};
 
 use super::last_versions::LastVersions;
-use super::rows::{Form, RevisionRow, Version};
+use super::rows::{Form, RevisionRow, Version, project_bit};
 use super::segment::BASE;
 use super::versions::Versions;
-use super::{Filter, ObjectKey};
+use super::{Filter, ObjectKey, ObjectKind};
 use crate::JournalError;
-use crate::codec::Outline;
+use crate::codec::{Outline, Setting};
 use crate::journal_error::check_envelope_is_kept;
 
 type Result<T> = std::result::Result<T, JournalError>;
@@ -51,8 +54,23 @@ pub struct Entry {
     /// In the revision of a cut, the former states are dropped. An update then has the new state twice, and a deletion
     /// has no state.
     pub changes: Vec<Change>,
+    /// Like `changes`, in other projects than that of the envelope. Only a history that lists all projects has any.
+    pub other_changes: Vec<(ProjectId, Change)>,
     /// The number of further changes.
     pub left_out: usize,
+    /// The events that had last set the projects and the policy tests in `envelope`, unless they are dropped.
+    pub former_settings: Vec<Event>,
+    /// The other projects whose objects the revision changes. Empty in the history of one of them.
+    pub other_projects: BTreeSet<ProjectId>,
+}
+
+/// Two states of a project; `None` while it does not exist.
+#[derive(Debug)]
+pub struct ProjectChange {
+    /// The state at the first revision.
+    pub before: Option<Arc<Project>>,
+    /// The state at the second revision.
+    pub after: Option<Arc<Project>>,
 }
 
 /// The order of revisions.
@@ -130,11 +148,23 @@ impl History {
         }
     }
 
-    fn lists(&self, row: &RevisionRow) -> bool {
-        match self.listed {
-            ProjectScope::One(project) => row.project == project.to_bytes(),
-            ProjectScope::All => true,
+    /// Whether a revision has changed a selected kind in a listed project.
+    fn lists(&self, row: &RevisionRow, filter: &Filter) -> Result<bool> {
+        let ProjectScope::One(project) = self.listed else {
+            return Ok(filter.selects_kinds(row.kinds | row.other_kinds));
+        };
+        if row.project == project.to_bytes() {
+            return Ok(filter.selects_kinds(row.kinds));
         }
+        if row.other_projects & project_bit(project) == 0 {
+            return Ok(false);
+        }
+        let revision = Revision(row.revision);
+        let bytes = self.versions.stored_envelope(revision)?;
+        let outline = Outline::of(&bytes).map_err(JournalError::at(revision))?;
+        Ok(outline.events.iter().any(|event| {
+            event.in_project == Some(project) && filter.selects_kinds(event.kind_bit())
+        }))
     }
 
     fn project(&self) -> ProjectId {
@@ -204,10 +234,10 @@ impl History {
         if !changed.is_empty() {
             return Ok(true);
         }
-        let first = self
-            .objects(filter, self.cut.revision, ObjectKey::default())?
-            .next();
-        Ok(first.transpose()?.is_some())
+        let oldest = self.cut.revision;
+        let object = self.objects(filter, oldest, ObjectKey::default())?.next();
+        let project = self.projects(filter, oldest, ObjectKey::default())?.next();
+        Ok(object.transpose()?.is_some() || project.transpose()?.is_some())
     }
 
     /// At most `limit` revisions that changed a selected object, after `after` and up to `until`. Dropped revisions are
@@ -223,18 +253,22 @@ impl History {
         let first = after.0.saturating_add(1).max(self.cut.first_envelope().0);
         let last = until.0;
         if filter.id.is_none() {
-            let is_selected =
-                |row: &RevisionRow| self.lists(row) && filter.selects_kinds(row.kinds);
-            let rows = self
+            let if_listed = |row: io::Result<RevisionRow>| -> Result<_> {
+                let row = row?;
+                Ok(self.lists(&row, filter)?.then_some(Revision(row.revision)))
+            };
+            let revisions = self
                 .versions
                 .segments(first, last)
                 .flat_map(|segment| segment.revisions.range(|row| row.revision, first..=last))
-                .filter(|row| !matches!(row, Ok(row) if !is_selected(row)));
-            return order.take(rows.map(|row| Ok(Revision(row?.revision))), limit);
+                .map(if_listed)
+                .filter_map(Result::transpose);
+            return order.take(revisions, limit);
         }
         // Objects of different kinds may have the same id.
         let mut found = BTreeSet::new();
-        for keys in filter.keys(self.project()) {
+        let project = self.project();
+        for keys in filter.keys(project).chain(filter.project_keys(project)) {
             let versions: io::Result<Vec<_>> =
                 order.take(self.versions.range(*keys.start(), first, last), limit);
             found.extend(versions?.iter().map(|version| Revision(version.revision)));
@@ -251,17 +285,37 @@ impl History {
         let mut entry = Entry {
             envelope: outline.head().map_err(undecodable)?,
             changes: Vec::new(),
+            other_changes: Vec::new(),
             left_out: 0,
+            former_settings: Vec::new(),
+            other_projects: BTreeSet::new(),
         };
-        let project = entry.envelope.actor.project;
-        if !self.listed.contains(project) {
-            entry.envelope.actor = Actor::new("");
-            entry.envelope.comment = Box::default();
-            return Ok(entry);
+        let actor = entry.envelope.actor.project;
+        let others =
+            BTreeSet::from_iter(outline.events.iter().filter_map(|event| event.in_project));
+        match self.listed {
+            ProjectScope::One(project) if others.contains(&project) => {
+                entry.envelope = entry.envelope.part(project);
+            }
+            ProjectScope::One(project) if project != actor => {
+                entry.envelope.actor = Actor::new("");
+                entry.envelope.comment = Box::default();
+                return Ok(entry);
+            }
+            ProjectScope::One(_) | ProjectScope::All => entry.other_projects = others,
         }
+        let own = entry.envelope.actor.project;
         let mut seen = HashSet::new();
         for event in &outline.events {
-            let decode = || self.versions.event_in(&bytes, event, project, revision);
+            let project = event.in_project.unwrap_or(actor);
+            if !self.listed.contains(project) {
+                continue;
+            }
+            let decode = || {
+                self.versions
+                    .event_in(&bytes, event, actor, revision)
+                    .map(Event::into_local)
+            };
             match event.object {
                 Some((kind, id)) if filter.selects(kind, id) => {
                     let key = ObjectKey::new(project, kind, id);
@@ -275,9 +329,23 @@ impl History {
                     } else {
                         Change::new(self.object_at(key, revision.0 - 1)?, after)
                     };
-                    entry.changes.extend(change);
+                    if project == own {
+                        entry.changes.extend(change);
+                    } else {
+                        entry
+                            .other_changes
+                            .extend(change.map(|change| (project, change)));
+                    }
                 }
-                None if filter.selects_all() => entry.envelope.events.push(decode()?),
+                None if project == own && selects_setting(filter, event.setting) => {
+                    entry.envelope.events.push(decode()?);
+                    if revision > self.cut.revision
+                        && let Some(key) = ObjectKey::from_event(actor, event)
+                    {
+                        let former = self.versions.event_at(key, revision.0 - 1)?;
+                        entry.former_settings.extend(former);
+                    }
+                }
                 Some(_) | None => {}
             }
         }
@@ -303,7 +371,7 @@ impl History {
             let version = version?;
             Ok(self.object(&version)?.map(|object| (version.key, object)))
         };
-        let versions = self.last_versions(filter, first, at.0, start)?;
+        let versions = self.last_versions(filter.keys(self.project()), first, at.0, start)?;
         Ok(versions.map(read).filter_map(Result::transpose))
     }
 
@@ -326,8 +394,61 @@ impl History {
             let (before, after) = if from < to { (old, new) } else { (new, old) };
             Ok(Change::new(before, after).map(|change| (version.key, change)))
         };
-        let versions = self.last_versions(filter, earlier + 1, later, start)?;
+        let versions =
+            self.last_versions(filter.keys(self.project()), earlier + 1, later, start)?;
         Ok(versions.map(compare).filter_map(Result::transpose))
+    }
+
+    /// As [`Self::objects`], for the selected projects that were not closed. Their keys follow those of all objects. Only the
+    /// history of the default project has any.
+    pub fn projects(
+        &self,
+        filter: &Filter,
+        at: Revision,
+        start: ObjectKey,
+    ) -> Result<impl Iterator<Item = Result<(ObjectKey, Arc<Project>)>>> {
+        self.check_state_is_kept(at)?;
+        let read = move |version: io::Result<Version>| -> Result<_> {
+            let version = version?;
+            let project = self.versions.event(&version)?.project().cloned();
+            let open = project.filter(|project| project.spec.state != ProjectState::Closed);
+            Ok(open.map(|project| (version.key, project)))
+        };
+        let keys = filter.project_keys(self.project()).into_iter();
+        let versions = self.last_versions(keys, BASE, at.0, start)?;
+        Ok(versions.map(read).filter_map(Result::transpose))
+    }
+
+    /// As [`Self::changes`], for the selected projects.
+    pub fn project_changes(
+        &self,
+        filter: &Filter,
+        from: Revision,
+        to: Revision,
+        start: ObjectKey,
+    ) -> Result<impl Iterator<Item = Result<(ObjectKey, ProjectChange)>>> {
+        self.check_state_is_kept(from.min(to))?;
+        let compare = move |version: io::Result<Version>| -> Result<_> {
+            let key = version?.key;
+            let change = ProjectChange {
+                before: self.project_of_key(key, from)?,
+                after: self.project_of_key(key, to)?,
+            };
+            Ok((key, change))
+        };
+        let keys = filter.project_keys(self.project()).into_iter();
+        let versions = self.last_versions(keys, from.min(to).0 + 1, from.max(to).0, start)?;
+        Ok(versions.map(compare))
+    }
+
+    /// The tests that were required at a revision, with the PIN tags of their own time.
+    pub fn policy_tests_at(&self, revision: Revision) -> Result<Arc<[PolicyTest]>> {
+        self.check_state_is_kept(revision)?;
+        let key = ObjectKey::from_policy_tests(self.project());
+        let Some(Event::PolicyTestsSet(tests)) = self.versions.event_at(key, revision.0)? else {
+            return Ok(Arc::default());
+        };
+        Ok(tests)
     }
 
     /// The catalog with the objects of a revision. The cost grows with the number of objects that changed since.
@@ -341,27 +462,27 @@ impl History {
     /// The settings of a project at a revision; `None` if the project did not exist yet.
     pub fn project_at(&self, id: ProjectId, revision: Revision) -> Result<Option<Arc<Project>>> {
         self.check_state_is_kept(revision)?;
-        let key = ObjectKey::from_project(id.to_string().as_bytes());
-        let event = self.versions.event_at(key, revision.0)?;
-        let Some(Event::Project(ProjectEvent::Set(project))) = event else {
-            return Ok(None);
-        };
-        Ok(Some(project))
+        self.project_of_key(ObjectKey::from_project(id.to_string().as_bytes()), revision)
     }
 
-    /// The last version of each selected object that changed from revision `first` to `last`.
+    fn project_of_key(&self, key: ObjectKey, revision: Revision) -> Result<Option<Arc<Project>>> {
+        let event = self.versions.event_at(key, revision.0)?;
+        Ok(event.as_ref().and_then(Event::project).cloned())
+    }
+
+    /// The last version of each object with one of the keys that changed from revision `first` to `last`.
     fn last_versions(
         &self,
-        filter: &Filter,
+        keys: impl Iterator<Item = RangeInclusive<ObjectKey>>,
         first: u64,
         last: u64,
         start: ObjectKey,
     ) -> io::Result<impl Iterator<Item = io::Result<Version>>> {
+        let ranges = Vec::from_iter(keys.map(|keys| start.max(*keys.start())..=*keys.end()));
         let sources = self.versions.segments(first, last).map(move |segment| {
-            let ranges = filter
-                .keys(self.project())
-                .map(move |keys| start.max(*keys.start())..=*keys.end());
             ranges
+                .clone()
+                .into_iter()
                 .flat_map(move |keys| segment.versions.range(|row| row.key, keys))
                 .filter(
                     move |row| !matches!(row, Ok(row) if !(first..=last).contains(&row.revision)),
@@ -395,6 +516,14 @@ impl History {
             return Ok(None);
         }
         Ok(self.versions.event(version)?.object())
+    }
+}
+
+/// Whether a filter selects an event that changes no object.
+fn selects_setting(filter: &Filter, setting: Option<Setting<'_>>) -> bool {
+    match setting {
+        Some(Setting::Project(id)) => filter.selects(ObjectKind::Project, id),
+        Some(Setting::PolicyTests) | None => filter.selects_all(),
     }
 }
 

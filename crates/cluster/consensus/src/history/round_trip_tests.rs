@@ -7,7 +7,7 @@ use super::table::Row;
 use super::{ObjectKey, ObjectKind};
 
 samples! { s,
-    struct RevisionRow { revision, time, kinds, project, envelope }
+    struct RevisionRow { revision, time, kinds, other_kinds, other_projects, project, envelope }
     struct Version { key, revision, form, event }
     enum Form { Whole, Deletion, Delta }
     type Extent = Self::new(s.any(), s.any::<String>().as_bytes());
@@ -27,6 +27,6 @@ fn rows() {
         let version: Version = s.any();
         assert_eq!(stored(version), version);
         let row: RevisionRow = s.any();
-        assert_same_fields! { stored(row), row, RevisionRow { revision, time, kinds, project, envelope } };
+        assert_same_fields! { stored(row), row, RevisionRow { revision, time, kinds, other_kinds, other_projects, project, envelope } };
     });
 }

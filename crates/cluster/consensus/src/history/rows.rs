@@ -14,11 +14,20 @@ pub(super) struct RevisionRow {
     pub(super) revision: u64,
     /// The latest time in the segment so far, in Unix nanoseconds. Unlike the clocks of leaders, it never decreases.
     pub(super) time: u64,
-    /// The kinds of the changed objects, a bit for each.
+    /// The kinds of the changed objects of the actor's project, a bit for each.
     pub(super) kinds: u8,
+    /// Likewise, of all other projects.
+    pub(super) other_kinds: u8,
+    /// The [`project_bit`] of each of those projects.
+    pub(super) other_projects: u32,
     /// The project of its actor, as [`ProjectId::to_bytes`] gives it.
     pub(super) project: [u8; ProjectId::TAG_LEN],
     pub(super) envelope: Extent,
+}
+
+/// A bit that a project shares with few others, so that its history reads few envelopes in vain.
+pub(super) fn project_bit(project: ProjectId) -> u32 {
+    1 << (crc32fast::hash(&project.to_bytes()) % u32::BITS)
 }
 
 /// The last event of one object in one envelope.
@@ -91,13 +100,15 @@ impl Row for Extent {
 }
 
 impl Row for RevisionRow {
-    const BYTES: usize = 8 + 8 + 1 + ProjectId::TAG_LEN + Extent::BYTES;
+    const BYTES: usize = 8 + 8 + 1 + 1 + 4 + ProjectId::TAG_LEN + Extent::BYTES;
 
     fn read(bytes: &mut &[u8]) -> Self {
         Self {
             revision: bytes.get_u64(),
             time: bytes.get_u64(),
             kinds: bytes.get_u8(),
+            other_kinds: bytes.get_u8(),
+            other_projects: bytes.get_u32(),
             project: bytes.get_u32().to_be_bytes(),
             envelope: Extent::read(bytes),
         }
@@ -107,6 +118,8 @@ impl Row for RevisionRow {
         bytes.put_u64(self.revision);
         bytes.put_u64(self.time);
         bytes.put_u8(self.kinds);
+        bytes.put_u8(self.other_kinds);
+        bytes.put_u32(self.other_projects);
         bytes.put_slice(&self.project);
         self.envelope.write(bytes);
     }

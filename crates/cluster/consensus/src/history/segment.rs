@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use tandem_model::{ProjectId, Revision};
 
 use super::ObjectKey;
-use super::rows::{Extent, Form, RevisionRow, Version};
+use super::rows::{Extent, Form, RevisionRow, Version, project_bit};
 use super::table::{Table, corrupt};
 use crate::JournalError;
 use crate::codec::{EventOutline, Outline, Setting};
@@ -121,12 +121,19 @@ impl Segment {
                 .actor
                 .project;
             let mut kinds = 0;
+            let mut other_kinds = 0;
+            let mut other_projects = 0;
             // Backwards, so that the last event of an object survives the removal of duplicates.
             for event in outline.events.into_iter().rev() {
+                if let Some(other) = event.in_project {
+                    other_kinds |= event.kind_bit();
+                    other_projects |= project_bit(other);
+                } else {
+                    kinds |= event.kind_bit();
+                }
                 let Some(key) = ObjectKey::from_event(project, &event) else {
                     continue;
                 };
-                kinds |= event.object.map_or(0, |(kind, _)| kind.bit());
                 versions.push(Version {
                     key,
                     revision,
@@ -139,6 +146,8 @@ impl Segment {
                 revision,
                 time: outline.recorded_at.max(earlier),
                 kinds,
+                other_kinds,
+                other_projects,
                 project: project.to_bytes(),
                 envelope: Extent::new(offset, &envelope),
             });

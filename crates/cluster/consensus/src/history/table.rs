@@ -4,7 +4,7 @@
 //! can contain its keys.
 //!
 //! ```text
-//! file  = "TNDMIDX2", number of rows (u32), a block with the first row of each page, a block for each page
+//! file  = "TNDMIDX3", number of rows (u32), a block with the first row of each page, a block for each page
 //! block = rows, their CRC-32; big-endian
 //! ```
 
@@ -14,7 +14,7 @@ use std::ops::RangeInclusive;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 
-const MAGIC: [u8; 8] = *b"TNDMIDX2";
+const MAGIC: [u8; 8] = *b"TNDMIDX3";
 const HEAD_BYTES: usize = MAGIC.len() + 4;
 const CHECKSUM_BYTES: usize = 4;
 

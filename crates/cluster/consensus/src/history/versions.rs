@@ -126,9 +126,12 @@ impl Versions {
             .transpose()
     }
 
+    /// The event of a version, as its own project sees it.
     pub(super) fn event(&self, version: &Version) -> Result<Event> {
         let event = match version.form {
-            Form::Whole | Form::Deletion => decode_object(&self.read(version)?),
+            Form::Whole | Form::Deletion => {
+                decode_object(&self.read(version)?).map(Event::into_local)
+            }
             Form::Delta => self.state(version.key, version.revision)?.into_event(),
         };
         event.map_err(JournalError::at(Revision(version.revision)))

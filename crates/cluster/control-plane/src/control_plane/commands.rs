@@ -1,19 +1,20 @@
 //! Submits commands to the log, which decides and records them, and turns the outcome into a receipt.
 
 mod log;
+mod unchanged;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use tandem_catalog::{Actor, ClusterCatalog, Command, Envelope, Facts, ProjectCatalog, Refusal};
 use tandem_consensus::{NotApplied, Recorded, SubmitError, Unknown};
-use tandem_dispatch::policy_tests;
 use tandem_model::{EventId, ProjectId, Revision};
 use tandem_tasks::lock;
 
 use super::ControlPlane;
 use crate::once;
 use crate::project_writer::{ProjectWriter, Submission};
+use crate::required_tests;
 use crate::sealed_decision::{Undecidable, decide_sealed, resealed};
 
 /// A command with its author and its conditions.
@@ -98,6 +99,38 @@ impl ControlPlane {
         outcome
     }
 
+    /// The envelope that a command would have in this handle's project, on the catalog `cluster`. Nothing is recorded, and no
+    /// key is checked. The time grows with the command, so call it on a blocking thread.
+    ///
+    /// # Errors
+    /// [`ExecuteError::Refused`] as for the command itself, except for the project's budgets.
+    pub fn dry_run(
+        &self,
+        cluster: &ClusterCatalog,
+        command: &Command,
+        expected_revision: Option<Revision>,
+    ) -> Result<Envelope, ExecuteError> {
+        let facts = Facts {
+            event_id: EventId::from_random(0),
+            random: rand::random(),
+            recorded_at: tandem_telemetry::now(),
+            actor: Actor {
+                project: self.project,
+                ..Actor::new("")
+            },
+            comment: "".into(),
+            expected_revision,
+        };
+        let envelope =
+            decide_sealed(self.vault(), cluster, command, facts).map_err(|error| match error {
+                Undecidable::Refused(refusal) => ExecuteError::Refused(refusal),
+                Undecidable::NotApplied(reason) => ExecuteError::NotApplied(reason),
+            })?;
+        let recent = Arc::clone(&self.cluster_routing());
+        required_tests::check(&recent, cluster, &envelope).map_err(ExecuteError::Refused)?;
+        Ok(envelope)
+    }
+
     async fn submit(&self, event_id: EventId, request: Request) -> Result<Receipt, ExecuteError> {
         let command = Arc::new(request.command);
         let project = request.actor.project;
@@ -107,6 +140,7 @@ impl ControlPlane {
             let event_id = event_id.clone();
             let view = Arc::clone(&self.inner.view);
             let vault = self.vault().clone();
+            let consensus = self.consensus().clone();
             move |catalog: &ClusterCatalog| -> Result<Envelope, Undecidable> {
                 // Randomness and time are fixed here, on the deciding node. Replicas only apply the resulting events.
                 let facts = Facts {
@@ -117,14 +151,18 @@ impl ControlPlane {
                     comment: request.comment.clone(),
                     expected_revision,
                 };
+                if consensus.unchanged_request(&event_id).is_some() {
+                    // The first attempt has changed nothing, so its repeat must not undo a later change.
+                    let facts = Facts {
+                        expected_revision: None,
+                        ..facts
+                    };
+                    return decide_sealed(&vault, catalog, &Command::All(Vec::new()), facts);
+                }
                 let envelope = decide_sealed(&vault, catalog, &command, facts)?;
                 // Inside the decision, so that two changes that pass alone cannot break a test together.
-                let recent = view.routing().of_project(project);
-                policy_tests::check_change(
-                    &recent,
-                    &catalog.view_or_closed(project),
-                    &envelope.events,
-                )?;
+                let recent = Arc::clone(&view.routing());
+                required_tests::check(&recent, catalog, &envelope)?;
                 Ok(envelope)
             }
         };

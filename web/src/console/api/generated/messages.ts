@@ -52,6 +52,7 @@ export interface AdminResponses {
   RevokeKey: Key;
   CreateProject: CreateProjectResponse;
   UpdateProject: Project;
+  UpdateProjectNumbers: UpdateProjectNumbersResponse;
   GetProject: Project;
   ListProjects: ListProjectsResponse;
   RequireReservations: RequireReservationsResponse;
@@ -791,6 +792,7 @@ export interface HistoryEntry {
   changes: Array<ObjectChange>;
   changes_left_out: number;
   project?: string;
+  other_projects?: number;
 }
 
 export interface ImageOutput {
@@ -866,6 +868,7 @@ export interface Key {
   last_used_at?: string | null;
   configured_at_nodes: Array<Int64>;
   signing_at_nodes: Array<Int64>;
+  all_projects: boolean;
 }
 
 export interface KeyLimits {
@@ -1123,6 +1126,8 @@ export interface NumberRouting {
   omitted_rules: number;
   reason: string;
   is_in_other_project: boolean;
+  project?: string;
+  sources: Array<string>;
 }
 
 export interface NumberRule {
@@ -1143,6 +1148,8 @@ export interface Object {
   trunk_options?: TrunkOptions | null;
   rule_options?: RuleOptions | null;
   account?: SIPAccountInfo | null;
+  project?: Project | null;
+  in_project?: string;
   route_set?: RouteSet | null;
 }
 
@@ -1152,6 +1159,7 @@ export interface ObjectChange {
   id: string;
   name: string;
   fields: Array<FieldChange>;
+  in_project?: string;
 }
 
 export interface ObjectName {
@@ -2051,6 +2059,11 @@ export interface TrunkRegistration {
   status: number;
   expires_at?: string | null;
   failures: number;
+}
+
+export interface UpdateProjectNumbersResponse {
+  id: string;
+  number_count: number;
 }
 
 export interface UpdateSubscriptionsResponse {

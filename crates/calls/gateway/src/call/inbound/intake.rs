@@ -24,7 +24,7 @@ use std::time::{Duration, Instant};
 use tandem_call::{Call, CallConfig, InboundCall};
 use tandem_call_log::CallRecord;
 use tandem_dispatch::{
-    Attempt, Decision, HiddenParty, PinInput, Verdict, asserted_attributes, header_rules,
+    Attempt, Decision, HiddenParty, Matcher, PinInput, Verdict, asserted_attributes, header_rules,
 };
 use tandem_model::{
     AccountId, CallId, DispatchRule, InboundTrunk, ProjectId, ReasonCode, TrunkId, attribute,
@@ -68,6 +68,8 @@ pub(crate) struct Intake<'a> {
     id: CallId,
     /// Whether the project in `id` is only one of several that credentials must choose from.
     is_project_provisional: bool,
+    /// Of the revision that has chosen the project.
+    matcher: Arc<Matcher>,
     info: CallInfo,
     began: Instant,
     spans: CallSpans,
@@ -115,6 +117,7 @@ fn refuse_unreadable(invite: IncomingRequest<'_>, cx: &mut CallContext<'_>) {
         flow: invite.flow,
         id: cx.node().new_call_id(ProjectId::DEFAULT),
         is_project_provisional: false,
+        matcher: Arc::clone(&cx.services.plane.matcher_of(ProjectId::DEFAULT)),
         info: contain_panic(|| CallInfo::of_invite(invite.message)).unwrap_or_default(),
         began: cx.now,
         spans: CallSpans::none(),
@@ -134,7 +137,7 @@ fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
     if let Err(refused) = intake.check_before_matching(cx) {
         return intake.refuse(None, &refused, cx);
     }
-    let decision = intake.decide(None, cx.services);
+    let decision = intake.decide(None);
     // Before the trunk's challenge, so that a phone is asked for its account's password and not for that of a trunk.
     if intake.needs_account(&decision, cx) {
         return intake.admit_account(&decision, cx);
@@ -154,7 +157,7 @@ fn screen(mut intake: Intake<'_>, cx: &mut CallContext<'_>) {
                 intake.refuse(Some(&decision), &refused, cx);
             } else if intake.authenticate(Some(&decision), &TrunkCredentials::of_inbound(trunk), cx)
             {
-                let decision = intake.decide(Some(&trunk.id), cx.services);
+                let decision = intake.decide(Some(&trunk.id));
                 intake.admit(&decision, cx);
             }
         }
@@ -196,6 +199,7 @@ impl<'a> Intake<'a> {
             flow: invite.flow,
             id,
             is_project_provisional: recipient.is_provisional,
+            matcher: recipient.matcher,
             info,
             began: cx.now,
             spans: CallSpans::none(),
@@ -217,14 +221,10 @@ impl Intake<'_> {
     }
 
     /// Asks the matcher. `authenticated` is the trunk whose password the INVITE has proved.
-    fn decide(&self, authenticated: Option<&TrunkId>, services: &Services) -> Decision {
+    fn decide(&self, authenticated: Option<&TrunkId>) -> Decision {
         let begun = Instant::now();
         let matching = spans::matching(self.spans.call());
-        let decision = services
-            .plane
-            .matcher_of(self.project())
-            .evaluate(&self.attempt(authenticated))
-            .cloned();
+        let decision = self.matcher.evaluate(&self.attempt(authenticated)).cloned();
         instruments::call_decided(decision.verdict.code(), begun.elapsed());
         note_decision(&self.id, &matching, &decision);
         decision
@@ -232,11 +232,10 @@ impl Intake<'_> {
 
     /// Asks for the credentials that choose the project. No other setting of the provisional project may affect the call.
     fn challenge_for_project(&self, cx: &mut CallContext<'_>) {
-        match &self.decide(None, cx.services).trunk {
+        match &self.decide(None).trunk {
             Some(trunk) => {
                 self.authenticate(None, &TrunkCredentials::of_inbound(trunk), cx);
             }
-            // The trunk was deleted just now.
             None => cx
                 .endpoint
                 .refuse_uniformly(self.tx, UNIFORM_STATUS, cx.now),

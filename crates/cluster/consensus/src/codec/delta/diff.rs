@@ -10,7 +10,7 @@ use prost::Message as _;
 use tandem_model::PhoneNumber;
 
 use super::message::split;
-use super::runs::{Run, runs};
+use super::runs::{Run, common_length, runs};
 use crate::codec::fields::Parsed;
 use crate::codec::outline::take_field;
 use crate::generated::events::{self as wire, edited_value::Edit, piece::Kind};
@@ -81,6 +81,28 @@ pub(super) fn numbers(field: u32, former: &[PhoneNumber], new: &[PhoneNumber]) -
         }
     }
     list_edit(field, former.len(), pieces)
+}
+
+/// As [`numbers`], if `new` is not empty, and differs from `former` at most by one inserted or removed run.
+pub(super) fn splice(
+    field: u32,
+    former: &[PhoneNumber],
+    new: &[PhoneNumber],
+) -> Option<wire::ListEdit> {
+    let prefix = common_length(former.iter(), new.iter());
+    let suffix = common_length(former[prefix..].iter().rev(), new[prefix..].iter().rev());
+    if new.is_empty() || prefix + suffix < former.len().min(new.len()) {
+        return None;
+    }
+    let run = |range: Range<usize>| (!range.is_empty()).then(|| kept(range));
+    let inserted = new[prefix..new.len() - suffix]
+        .iter()
+        .map(|number| added(number.as_str().as_bytes()));
+    let pieces = run(0..prefix)
+        .into_iter()
+        .chain(inserted)
+        .chain(run(former.len() - suffix..former.len()));
+    Some(list_edit(field, former.len(), pieces.collect()))
 }
 
 fn text(former: &[u8], new: &[u8]) -> wire::ListEdit {

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use prost::Message as _;
 use tandem_catalog::{Event, ProjectEvent};
-use tandem_model::PhoneNumber;
+use tandem_model::{PhoneNumber, Project};
 
 pub(crate) use self::diff::{FieldType, Schema};
 pub(crate) use self::subject::Subject;
@@ -25,6 +25,11 @@ use super::DecodeError::WrongFormerVersion;
 use super::fields::{Parsed, invalid, required};
 use super::{decode_known, decode_object, to_wire};
 use crate::generated::events::{self as wire, event::Kind};
+
+/// The field of a stored project that has its numbers.
+const PROJECT_NUMBERS: u32 = 7;
+/// The most bytes by which a list lengthens the length prefixes of the two messages around it.
+const MAX_PREFIX_GROWTH: usize = 8;
 
 /// An event that needs the former version of its subject: the one at the revision before the event's envelope.
 #[derive(Clone)]
@@ -68,6 +73,32 @@ impl Delta {
         (result == *new).then_some(delta)
     }
 
+    /// As [`Self::between`], for a project whose numbers are the same except for one insertion or removal; else `None`. It neither
+    /// copies nor encodes the list, which would take most of the time of such a change.
+    pub(super) fn between_projects(
+        schema: Schema,
+        former: &Project,
+        new: &Project,
+    ) -> Option<Self> {
+        let numbers = diff::splice(PROJECT_NUMBERS, &former.spec.numbers, &new.spec.numbers)?;
+        let without_numbers = |project: &Project| {
+            let project = project.with_spec(project.spec.with_numbers(Vec::new()));
+            Event::Project(ProjectEvent::Set(Arc::new(project)))
+        };
+        let rest = without_numbers(new);
+        let list_bytes: usize = new
+            .spec
+            .numbers
+            .iter()
+            .map(|number| number.as_str().len())
+            .map(|len| 1 + prost::length_delimiter_len(len) + len)
+            .sum();
+        let whole_bytes = to_wire::event(&rest).encoded_len() + list_bytes + MAX_PREFIX_GROWTH;
+        let mut delta = Self::between(schema, without_numbers(former), &rest, whole_bytes)?;
+        delta.message.number_lists = vec![numbers];
+        (delta.message.encoded_len() <= whole_bytes / 4 * 3).then_some(delta)
+    }
+
     /// Decodes a stored event that is a delta.
     pub(crate) fn decode(event: &[u8]) -> Parsed<Self> {
         let event: wire::Event = decode_known(event)?;
@@ -85,6 +116,7 @@ impl Delta {
     pub(super) fn to_wire(&self) -> wire::Event {
         wire::Event {
             kind: Some(Kind::Delta(self.message.clone())),
+            in_project: String::new(),
         }
     }
 
@@ -182,7 +214,7 @@ fn number_lists(event: &mut Event) -> Vec<(u32, &mut Vec<PhoneNumber>)> {
             vec![(7, &mut scope.inbound_numbers), (13, &mut scope.numbers)]
         }
         Event::Project(ProjectEvent::Set(project)) => {
-            vec![(7, &mut Arc::make_mut(project).spec.numbers)]
+            vec![(PROJECT_NUMBERS, &mut Arc::make_mut(project).spec.numbers)]
         }
         _ => Vec::new(),
     }

@@ -57,7 +57,10 @@ pub(super) fn runs<T: Eq + Hash>(former: &[T], new: &[T], min_length: usize) -> 
     runs
 }
 
-fn common_length<T: Eq>(one: impl Iterator<Item = T>, other: impl Iterator<Item = T>) -> usize {
+pub(super) fn common_length<T: Eq>(
+    one: impl Iterator<Item = T>,
+    other: impl Iterator<Item = T>,
+) -> usize {
     one.zip(other)
         .take_while(|(one, other)| one == other)
         .count()

@@ -77,6 +77,7 @@ pub(super) fn kind_of(command: &Command) -> &'static str {
         Command::Apply(..) => "apply",
         Command::Rollback(..) => "rollback",
         Command::All(..) => "all",
+        Command::Transaction(..) => "transaction",
     }
 }
 

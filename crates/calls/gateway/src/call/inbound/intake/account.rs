@@ -101,7 +101,7 @@ impl Intake<'_> {
         self.info.account = Some(account);
         let uri = Uri::parse(self.invite.request_uri()).ok();
         self.info.instance = uri.and_then(|uri| uri.param(b"gr")?).map(headers::text);
-        let decision = self.decide(None, cx.services);
+        let decision = self.decide(None);
         self.admit(&decision, cx);
     }
 

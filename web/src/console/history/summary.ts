@@ -1,0 +1,43 @@
+// The one line that stands for a revision.
+import type {HistoryEntry, ObjectChange} from "../api/messages";
+
+export const ACTIONS = {
+  create: {tone: "success", planned: "Create", done: "Created"},
+  update: {tone: "primary", planned: "Update", done: "Updated"},
+  delete: {tone: "danger", planned: "Delete", done: "Deleted"},
+  download: {tone: "secondary", planned: "Download", done: "Downloaded"},
+  erase: {tone: "warning", planned: "Erase", done: "Erased"},
+  compact: {tone: "warning", planned: "Compact", done: "Compacted"},
+} as const;
+/** The most objects, and the most settings of a project, that a summary names. */
+const MAX_NAMED = 3;
+
+export const actionOf = (change: ObjectChange) => ACTIONS[change.action as keyof typeof ACTIONS];
+export const kindOf = (change: ObjectChange) => change.kind.replaceAll("_", " ");
+
+function listed(names: string[], leftOut = 0) {
+  const more = Math.max(0, names.length - MAX_NAMED) + leftOut;
+  return names.slice(0, MAX_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+function describe(change: ObjectChange) {
+  const {kind, action, fields} = change;
+  if (kind === "projects")
+    return fields[0].after === "true" ? "Required reserved numbers" : "Stopped requiring reserved numbers";
+  const subject = `${actionOf(change).done} ${kindOf(change)} ${change.name || change.id}`.trimEnd();
+  if (kind !== "project" || action !== "update") return subject;
+  return `${subject} (${listed(fields.map(({path}) => path.replace("limits.", "").replaceAll("_", " ")))})`;
+}
+
+/** Such as "Updated inbound trunk Berlin, deleted dispatch rule night". The request needs `former_values`. */
+export function summarize({changes, changes_left_out, other_projects}: HistoryEntry) {
+  const elsewhere = other_projects && `objects in ${other_projects} other project${other_projects === 1 ? "" : "s"}`;
+  if (changes.length === 0) return elsewhere ? `Changed ${elsewhere}` : "Changed settings of the cluster";
+  if (changes[0].kind === "vault") {
+    return changes[0].fields[0].path === "key_id"
+      ? "Rotated the vault key"
+      : "Encrypted secrets with the new vault key";
+  }
+  const parts = changes.map(describe).map((text, index) => (index ? text[0].toLowerCase() + text.slice(1) : text));
+  return listed(parts, changes_left_out) + (elsewhere ? `, and changed ${elsewhere}` : "");
+}
