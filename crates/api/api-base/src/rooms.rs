@@ -46,8 +46,8 @@ pub async fn create_room(
     config: &RoomConfig,
 ) -> Result<RoomInfo, ApiError> {
     if !name.project().is_default() && !rooms.here().has(name) {
-        let open = rooms.list_rooms(name.project(), &[]).await.items;
-        if open.iter().all(|room| room.name != *name) {
+        let open = rooms.list_room_names(name.project()).await;
+        if !open.contains(name) {
             check_room_limit(plane, name, open.len())?;
         }
     }

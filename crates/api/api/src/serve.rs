@@ -40,6 +40,7 @@ use tandem_tcp_io::{FairListener, PortLimits};
 use tandem_webhooks::Webhooks;
 use tandem_wire::DESCRIPTORS;
 use tandem_wire::internal::forward_server::ForwardServer;
+use tandem_wire::message_size::MAX_MESSAGE_LEN;
 use tonic::codec::CompressionEncoding::Gzip;
 use tonic::transport::Server;
 use tonic::transport::server::Router as GrpcRouter;
@@ -236,7 +237,7 @@ pub fn serve(
     });
     // Weak, so that the open connections of other nodes do not keep the services alive after a shutdown.
     let forward = ForwardServer::new(ForwardService::new(Arc::downgrade(&served)))
-        .max_decoding_message_size(config.max_body + FORWARD_HEADER);
+        .max_decoding_message_size(MAX_MESSAGE_LEN.max(config.max_body + FORWARD_HEADER));
     Ok(Running {
         readiness,
         url,

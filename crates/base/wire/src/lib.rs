@@ -11,6 +11,7 @@ mod dtmf;
 mod escape;
 pub mod hash_chain;
 mod json;
+pub mod message_size;
 pub mod request_lists;
 pub mod well_known;
 mod without_json;

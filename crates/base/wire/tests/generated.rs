@@ -131,7 +131,26 @@ fn generate_internal(proto: &Path, dir: &Path) {
         .expect("generated");
     let path = dir.join("tandem.internal.v1.rs");
     let code = fs::read_to_string(&path).expect("generated");
-    fs::write(path, without_async_trait(&code)).expect("written");
+    fs::write(path, with_size_limits(&without_async_trait(&code))).expect("written");
+}
+
+/// Gives every client and server the limit `MAX_MESSAGE_LEN` in both directions. With tonic's defaults, a node would write
+/// messages of any length, and another one would refuse them from 4 MiB on.
+fn with_size_limits(code: &str) -> String {
+    const LIMIT: &str = "crate::message_size::MAX_MESSAGE_LEN";
+    let mut code = code.to_owned();
+    for constructor in ["Grpc::new(inner)", "Grpc::with_origin(inner, origin)"] {
+        let client = format!("tonic::client::{constructor}");
+        assert!(code.contains(&client), "the generator has changed");
+        let limits =
+            format!(".max_decoding_message_size({LIMIT}).max_encoding_message_size({LIMIT})");
+        code = code.replace(&client, &format!("{client}{limits}"));
+    }
+    let unset = "coding_message_size: None";
+    assert!(code.contains(unset), "the generator has changed");
+    code.replace(unset, &format!("coding_message_size: Some({LIMIT})"))
+        .replace("Default: `4MB`", "Default: `MAX_MESSAGE_LEN`")
+        .replace("Default: `usize::MAX`", "Default: `MAX_MESSAGE_LEN`")
 }
 
 /// Generates the messages of signalling. They have no JSON form either.

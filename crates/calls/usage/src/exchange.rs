@@ -32,7 +32,7 @@ const TICK: Duration = Duration::from_secs(1);
 const MAX_RETRIES: u32 = 4;
 /// The longest pause before such a try, beside two round trips.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
-/// The most counts in an answer to `ListCounts`, which then has less than a megabyte.
+/// The most counts in a request or in an answer to `ListCounts`, which then has less than a megabyte.
 const PAGE_SIZE: usize = 10_000;
 
 async fn count_minutes(usage: Arc<Usage>, cut_off: impl Fn(&CallId, ReasonCode)) {
@@ -226,16 +226,14 @@ impl Usage {
 
     /// Returns whether the node has answered.
     async fn exchange_with(&self, node: NodeId, report: &UsageReport) -> bool {
-        let exchange = |channel| async { UsageClient::new(channel).exchange(report.clone()).await };
-        let Ok(reply) = self
-            .nodes
-            .peers()
-            .call(node, EXCHANGE_TIMEOUT, exchange)
-            .await
-        else {
-            return false;
-        };
-        self.merge(reply);
+        for part in parts(report) {
+            let exchange = |channel| async { UsageClient::new(channel).exchange(part).await };
+            let peers = self.nodes.peers();
+            let Ok(reply) = peers.call(node, EXCHANGE_TIMEOUT, exchange).await else {
+                return false;
+            };
+            self.merge(reply);
+        }
         true
     }
 
@@ -251,6 +249,20 @@ impl Usage {
             ledger.out_of_minutes(limit, now)
         })
     }
+}
+
+/// Splits a report into requests. The receiver merges each count and each destination by itself, so they need not come together.
+fn parts(report: &UsageReport) -> impl Iterator<Item = UsageReport> {
+    let len = report.counts.len().max(report.destinations.len());
+    (0..len.max(1)).step_by(PAGE_SIZE).map(|start| UsageReport {
+        counts: page(&report.counts, start),
+        destinations: page(&report.destinations, start),
+        kind: report.kind,
+    })
+}
+
+fn page<T: Clone>(items: &[T], start: usize) -> Vec<T> {
+    items.iter().skip(start).take(PAGE_SIZE).cloned().collect()
 }
 
 /// Serves `tandem.internal.v1.Usage`.
@@ -283,5 +295,26 @@ impl usage_server::Usage for UsageService {
             cursor: page.cursor,
             has_more: page.has_more,
         }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tandem_wire::internal::{KnownDestination, UsageCount};
+
+    use super::*;
+
+    #[test]
+    fn long_report_is_split() {
+        let report = UsageReport {
+            counts: vec![UsageCount::default(); 2 * PAGE_SIZE + 1],
+            destinations: vec![KnownDestination::default(); PAGE_SIZE + 2],
+            kind: 3,
+        };
+        let lens =
+            parts(&report).map(|part| (part.counts.len(), part.destinations.len(), part.kind));
+        let expected = [(PAGE_SIZE, PAGE_SIZE, 3), (PAGE_SIZE, 2, 3), (1, 0, 3)];
+        assert_eq!(Vec::from_iter(lens), expected);
+        assert_eq!(parts(&UsageReport::default()).count(), 1);
     }
 }

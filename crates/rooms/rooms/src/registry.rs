@@ -459,6 +459,38 @@ room.show_to(&handle.participant, &moved)
         })
     }
 
+    /// Like [`Self::list_rooms`], for the rooms whose names sort after `after`. A room's metadata is copied only when the
+    /// iterator reaches it.
+    pub(crate) fn rooms_after(
+        &self,
+        project: ProjectId,
+        names: &[String],
+        after: Option<&RoomName>,
+    ) -> impl Iterator<Item = RoomInfo> + use<'_> {
+        let is_wanted = |name: &&RoomName| {
+            name.project() == project
+                && Some(*name) > after
+                && (names.is_empty() || names.iter().any(|wanted| wanted == name.as_str()))
+        };
+        let mut found = Vec::new();
+        for shard in &self.shared.shards {
+            found.extend(
+                locked(shard)
+                    .rooms_by_name
+                    .keys()
+                    .filter(is_wanted)
+                    .cloned(),
+            );
+        }
+        found.sort_unstable();
+        let now = Instant::now();
+        found.into_iter().filter_map(move |name| {
+            let shard = self.shard(&name);
+            let room = shard.rooms_by_name.get(&name)?.state();
+            (!room.is_over(now)).then(|| room.info())
+        })
+    }
+
     /// The number of a project's rooms on this node.
     #[must_use]
     pub fn count_rooms(&self, project: ProjectId) -> usize {

@@ -21,7 +21,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Status, Streaming};
 
-use super::message::{MAX_ANSWER_LEN, unreachable};
+use super::message::unreachable;
 use crate::ApiError;
 
 /// Requests that wait to be sent; further callers wait for room in the queue.
@@ -160,7 +160,7 @@ impl PendingRequest {
 impl LeaderStream {
     fn open(peers: &Peers, node: NodeId) -> Result<Self, ApiError> {
         let channel = peers.channel(node).map_err(|status| unreachable(&status))?;
-        let mut client = ForwardClient::new(channel).max_decoding_message_size(MAX_ANSWER_LEN);
+        let mut client = ForwardClient::new(channel);
         let (batches, outgoing) = mpsc::channel(MAX_BATCHES);
         // Not awaited here: batches queue up while the stream opens, and a dead node must not block this task.
         let opening = async move {

@@ -11,6 +11,7 @@ use tandem_peers::is_unsent;
 use tandem_telemetry::spans::{self, TRACEPARENT};
 use tandem_wire::internal as wire;
 use tandem_wire::internal::call_response::Outcome;
+use tandem_wire::message_size::{MAX_MESSAGE_LEN, PAGE_LEN};
 use tonic::Status;
 
 use super::key_limits;
@@ -19,8 +20,8 @@ use crate::context::{COMMENT, Context};
 use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::{ApiError, Code};
 
-/// The longest answer accepted from another node, in bytes. A write returns an object that fitted into a request.
-pub(super) const MAX_ANSWER_LEN: usize = 64 << 20;
+/// The longest body of an answer, in bytes. It leaves room for the other answers of its batch.
+const MAX_ANSWER_LEN: usize = MAX_MESSAGE_LEN - 2 * PAGE_LEN;
 
 const EVENT_ID: &str = "tandem-event-id";
 const MAY_BE_REPEAT: &str = "tandem-may-be-repeat";
@@ -110,6 +111,10 @@ pub(super) fn unreadable(part: &str) -> ApiError {
 /// The answer to a forwarded request.
 pub(super) fn answer(served: Result<Reply, ApiError>) -> wire::CallResponse {
     let outcome = match served {
+        // Otherwise the stream would break, with all requests that wait on it.
+        Ok(reply) if reply.body.len() > MAX_ANSWER_LEN => {
+            Outcome::Error(error_to_wire(too_long(&reply)))
+        }
         Ok(reply) => Outcome::Answer(wire::Answer {
             body: reply.body,
             revision: reply.revision.map(|revision| revision.0),
@@ -119,6 +124,20 @@ pub(super) fn answer(served: Result<Reply, ApiError>) -> wire::CallResponse {
     };
     let outcome = Some(outcome);
     wire::CallResponse { outcome }
+}
+
+fn too_long(reply: &Reply) -> ApiError {
+    let text = format!(
+        "the answer has {} bytes, and nodes pass on at most {MAX_ANSWER_LEN}: ask for less",
+        reply.body.len()
+    );
+    let error = ApiError::new(Code::ResourceExhausted, text);
+    match reply.revision {
+        Some(revision) => error
+            .with("applied", "yes")
+            .with("revision", revision.to_string()),
+        None => error,
+    }
 }
 
 /// Reads an answer.

@@ -40,7 +40,7 @@ use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::timeouts::TimeLimit;
 use crate::{ApiError, Code};
 use leader_client::{LeaderClient, LeaderConnection};
-use message::{MAX_ANSWER_LEN, read_answer, unreachable, write_request};
+use message::{read_answer, unreachable, write_request};
 
 /// The default time limit for finding a node that decides a request.
 pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
@@ -226,8 +226,9 @@ impl Forwarder {
         message: wire::CallRequest,
     ) -> Result<wire::CallResponse, ApiError> {
         let send = |channel| async {
+            // `http.max_body_bytes` has bounded the request, and may allow more than other messages have.
             ForwardClient::new(channel)
-                .max_decoding_message_size(MAX_ANSWER_LEN)
+                .max_encoding_message_size(usize::MAX)
                 .call(message)
                 .await
         };

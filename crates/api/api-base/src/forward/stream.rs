@@ -5,7 +5,9 @@ use std::sync::Weak;
 use futures::future::BoxFuture;
 use futures::stream::{self, FuturesUnordered, Stream};
 use futures::{FutureExt as _, StreamExt as _};
+use prost::Message as _;
 use tandem_wire::internal as wire;
+use tandem_wire::message_size::PAGE_LEN;
 use tonic::{Status, Streaming};
 
 use super::answer::{LocalMethods, serve as answer};
@@ -75,10 +77,13 @@ impl ForwardStream {
     async fn collect_ready(&mut self, first: wire::NumberedAnswer) -> Vec<wire::NumberedAnswer> {
         // Gives the other requests of the batch time to finish.
         tokio::task::yield_now().await;
+        let mut len = first.encoded_len();
         let mut answers = vec![first];
         while answers.len() < MAX_BATCHED
+            && len < PAGE_LEN
             && let Some(Some(next)) = self.served.next().now_or_never()
         {
+            len += next.encoded_len();
             answers.push(next);
         }
         answers

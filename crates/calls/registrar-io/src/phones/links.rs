@@ -26,8 +26,6 @@ const TICK: Duration = Duration::from_millis(500);
 const SHARDS_PER_TICK: usize = SHARDS / 8;
 /// A batch that takes longer is sent again. A full one needs some seconds between continents at 1 % loss.
 const BATCH_TIMEOUT: Duration = Duration::from_secs(5);
-/// The largest batch or reply. A full one usually has 60 kB.
-pub(super) const MAX_MESSAGE_OCTETS: usize = 64 << 20;
 /// The pause after a failed request.
 const RETRY_PAUSE: Duration = Duration::from_millis(250);
 /// The least time between two rounds of batches, in which further changes collect.
@@ -165,12 +163,7 @@ impl PhoneRegistry {
         batch: Batch,
     ) -> Result<wire::PhoneBatchReply, Status> {
         let batch = to_wire::batch(&batch, now());
-        let exchange = |channel| async {
-            PhonesClient::new(channel)
-                .max_decoding_message_size(MAX_MESSAGE_OCTETS)
-                .exchange(batch)
-                .await
-        };
+        let exchange = |channel| async { PhonesClient::new(channel).exchange(batch).await };
         self.plane.peers().call(node, BATCH_TIMEOUT, exchange).await
     }
 }

@@ -9,7 +9,6 @@ use tandem_wire::internal as wire;
 use tandem_wire::internal::phones_server::{Phones, PhonesServer};
 use tonic::{Request, Response, Status};
 
-use super::links::MAX_MESSAGE_OCTETS;
 use super::{PhoneRegistry, from_wire, to_wire};
 
 /// Serves `tandem.internal.v1.Phones`.
@@ -24,7 +23,6 @@ impl PhoneRegistry {
         PhonesServer::new(PhonesService {
             registry: Arc::downgrade(self),
         })
-        .max_decoding_message_size(MAX_MESSAGE_OCTETS)
     }
 }
 

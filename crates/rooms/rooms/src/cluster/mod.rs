@@ -14,6 +14,7 @@ mod join_task;
 mod locate;
 mod locator;
 mod moves;
+mod pages;
 mod relayed;
 mod reports;
 mod requests;

@@ -18,8 +18,10 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use prost::Message as _;
 use tandem_model::{Residency, RoomName};
 use tandem_wire::internal as wire;
+use tandem_wire::message_size::{MAX_MESSAGE_LEN, Page};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tonic::Status;
@@ -110,7 +112,7 @@ async fn hand_over(local: &LocalNode, rooms: &Rooms, name: &RoomName, candidates
         return;
     };
     let room = &moving.saved.sid;
-    let message = to_wire::moving_room(&moving);
+    let message = within_limit(to_wire::moving_room(&moving));
     for node in candidates {
         // Before the request, because searches that come here meanwhile must not conclude that the room has ended.
         local.locator().room_moved(name, node.id, Instant::now());
@@ -129,6 +131,17 @@ async fn hand_over(local: &LocalNode, rooms: &Rooms, name: &RoomName, candidates
         return;
     }
     tracing::warn!(%room, "no node has adopted a room: its participants open it again");
+}
+
+/// Leaves out the participants with the most metadata if the message would be too long. They join the room anew.
+fn within_limit(mut message: wire::AdoptRequest) -> wire::AdoptRequest {
+    if message.encoded_len() > MAX_MESSAGE_LEN {
+        let mut participants = std::mem::take(&mut message.participants);
+        participants.sort_by_cached_key(wire::ParticipantInfo::encoded_len);
+        let free = MAX_MESSAGE_LEN.saturating_sub(message.encoded_len());
+        message.participants = Page::new(participants, free).items;
+    }
+    message
 }
 
 /// Serves `CanAdopt`.

@@ -8,17 +8,19 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
+use prost::Message;
 use tandem_model::{ProjectId, Residency, RoomConfig, RoomName, Timestamp};
 use tandem_peers::PeerChannel;
 use tandem_wire::internal as wire;
 use tandem_wire::internal::rooms_client::RoomsClient;
+use tandem_wire::message_size::{PAGE_LEN, Page};
 use tokio::task::JoinSet;
 use tonic::{Code, Status};
 use tracing::Instrument as _;
 
 use super::locator::{Goal, Location, Purpose, RoomNode};
 use super::service::ELSEWHERE;
-use super::{Cluster, LocalNode, REQUEST_TIMEOUT, from_wire, to_wire};
+use super::{Cluster, LocalNode, REQUEST_TIMEOUT, from_wire, pages, to_wire};
 use crate::consultation::{ConsultationCount, ConsultationQuery};
 use crate::{
     ChangedCalls, MetadataLimit, NoSuchRoom, ParticipantInfo, RoomInfo, UnknownParticipant,
@@ -29,6 +31,8 @@ const MAX_REDIRECTS: usize = 3;
 /// How often the other party of an ended call is sought. It may be on its way into the room, or a failed transfer target on its way out.
 const BRIDGE_SEARCHES: usize = 5;
 const BRIDGE_SEARCH_PAUSE: Duration = Duration::from_secs(1);
+/// The round trips that a full page needs on a new connection: three to connect, and seven for TCP's slow start.
+const PAGE_ROUND_TRIPS: u32 = 10;
 
 /// The node that hosts the room, or is to create it, does not answer. The request may have been carried out.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -59,8 +63,34 @@ impl Cluster {
     /// A project's rooms at all nodes that answer, sorted by name. If `names` is not empty, only rooms with these names. Nodes that
     /// are known to be down are not asked.
     pub async fn list_rooms(&self, project: ProjectId, names: &[&str]) -> Listing<RoomInfo> {
+        let request = wire::ListRoomsRequest {
+            names: names.iter().map(|name| (*name).to_owned()).collect(),
+            project: project.to_field(),
+            ..wire::ListRoomsRequest::default()
+        };
+        self.add_other_nodes(self.rooms.list_rooms(project, names), &request)
+            .await
+    }
+
+    /// The names of the rooms that [`Self::list_rooms`] returns. Other nodes need not send their metadata for this.
+    pub async fn list_room_names(&self, project: ProjectId) -> Vec<RoomName> {
+        let request = wire::ListRoomsRequest {
+            project: project.to_field(),
+            omits_metadata: true,
+            ..wire::ListRoomsRequest::default()
+        };
+        let own = self.rooms.list_rooms(project, &[]);
+        let listing = self.add_other_nodes(own, &request).await;
+        listing.items.into_iter().map(|room| room.name).collect()
+    }
+
+    async fn add_other_nodes(
+        &self,
+        own: Vec<RoomInfo>,
+        request: &wire::ListRoomsRequest,
+    ) -> Listing<RoomInfo> {
         let mut listing = Listing {
-            items: self.rooms.list_rooms(project, names),
+            items: own,
             unreachable: Vec::new(),
         };
         let Some(local) = &self.local else {
@@ -75,8 +105,8 @@ impl Cluster {
             }
             let local = Arc::clone(local);
             let node = node.clone();
-            let names = names.iter().map(|name| (*name).to_owned()).collect();
-            let list = async move { (node.id, local.list_at(&node, project, names).await) };
+            let request = request.clone();
+            let list = async move { (node.id, local.list_at(&node, &request).await) };
             asking.spawn(list.in_current_span());
         }
         for (node, list) in asking.join_all().await {
@@ -165,28 +195,24 @@ impl Cluster {
         &self,
         name: &RoomName,
     ) -> Result<Vec<ParticipantInfo>, NodeUnreachable> {
-        self.participants_within(name, &Residency::ANYWHERE).await
+        self.participants_within(name, "", &Residency::ANYWHERE)
+            .await
     }
 
+    /// With an `identity`, the result may lack the other participants.
     async fn participants_within(
         &self,
         name: &RoomName,
+        identity: &str,
         residency: &Residency,
     ) -> Result<Vec<ParticipantInfo>, NodeUnreachable> {
         let (local, node) = match self.holder_within(name, Purpose::LookUp, residency).await? {
             Holder::Here | Holder::Nobody => return Ok(self.rooms.list_participants(name)),
             Holder::There(local, node) => (local, node),
         };
-        let query = query(name, "");
-        let list = local.ask(&node, query, async |mut client, request| {
-            client.list_participants(request).await
-        });
-        let facts = list
+        local
+            .participants_at(&node, &query(name, identity))
             .await
-            .map_err(|status| node_unreachable(&node, &status))?;
-        let infos = facts.participants.into_iter().map(from_wire::participant);
-        infos
-            .collect::<Result<_, _>>()
             .map_err(|status| node_unreachable(&node, &status))
     }
 
@@ -230,7 +256,7 @@ impl Cluster {
         match self.backend() {
             Some(backend) => backend.participants(room).await.unwrap_or_default(),
             None => self
-                .participants_within(room, residency)
+                .participants_within(room, "", residency)
                 .await
                 .unwrap_or_default(),
         }
@@ -245,7 +271,9 @@ impl Cluster {
         name: &RoomName,
         identity: &str,
     ) -> Result<Result<ParticipantInfo, UnknownParticipant>, NodeUnreachable> {
-        let participants = self.list_participants(name).await?;
+        let participants = self
+            .participants_within(name, identity, &Residency::ANYWHERE)
+            .await?;
         let found = participants
             .into_iter()
             .find(|participant| &*participant.identity == identity);
@@ -384,17 +412,59 @@ impl LocalNode {
     async fn list_at(
         &self,
         node: &RoomNode,
-        project: ProjectId,
-        names: Vec<String>,
+        request: &wire::ListRoomsRequest,
     ) -> Result<Vec<RoomInfo>, Status> {
-        let message = wire::ListRoomsRequest {
-            names,
-            project: project.to_field(),
+        let fetch = |after| {
+            let request = wire::ListRoomsRequest {
+                after: Some(after),
+                ..request.clone()
+            };
+            self.fetch_page(node, |mut client| async move {
+                let response = client.list_rooms(request).await?;
+                Ok(response.map(|list| Page {
+                    items: list.rooms,
+                    has_more: list.has_more,
+                }))
+            })
         };
-        let list = self.ask(node, message, |mut client, request| async move {
-            client.list_rooms(request).await
-        });
-        list.await?.rooms.into_iter().map(from_wire::room).collect()
+        let rooms = pages::read_all(|room: &wire::RoomInfo| &room.name, fetch).await?;
+        rooms.into_iter().map(from_wire::room).collect()
+    }
+
+    async fn participants_at(
+        &self,
+        node: &RoomNode,
+        query: &wire::ParticipantQuery,
+    ) -> Result<Vec<ParticipantInfo>, Status> {
+        let fetch = |after| {
+            let query = wire::ParticipantQuery {
+                after: Some(after),
+                ..query.clone()
+            };
+            self.fetch_page(node, |mut client| async move {
+                let response = client.list_participants(query).await?;
+                Ok(response.map(|list| Page {
+                    items: list.participants,
+                    has_more: list.has_more,
+                }))
+            })
+        };
+        let mut all = pages::read_all(|one: &wire::ParticipantInfo| &one.identity, fetch).await?;
+        all.sort_by_key(|participant| participant.joined_unix_nanos);
+        all.into_iter().map(from_wire::participant).collect()
+    }
+
+    async fn fetch_page<T, F>(
+        &self,
+        node: &RoomNode,
+        call: impl FnOnce(RoomsClient<PeerChannel>) -> F,
+    ) -> Result<Page<T>, Status>
+    where
+        F: Future<Output = Result<tonic::Response<Page<T>>, Status>>,
+    {
+        let time_limit = REQUEST_TIMEOUT + PAGE_ROUND_TRIPS * node.round_trip;
+        let request = |channel| call(RoomsClient::new(channel));
+        self.peers.call_within(node.id, time_limit, request).await
     }
 
     /// The counts of the other nodes within `residency` that answer.
@@ -456,8 +526,8 @@ impl LocalNode {
         from_wire::room(created.await?)
     }
 
-    /// Sends a request to a node and waits for [`REQUEST_TIMEOUT`] at most.
-    pub(super) async fn ask<Q, A, F>(
+    /// Sends a request to a node and waits for [`REQUEST_TIMEOUT`] at most, and a second more for each full MiB of it.
+    pub(super) async fn ask<Q: Message, A, F>(
         &self,
         node: &RoomNode,
         message: Q,
@@ -466,9 +536,10 @@ impl LocalNode {
     where
         F: Future<Output = Result<tonic::Response<A>, Status>>,
     {
+        let transfer_time = Duration::from_secs((message.encoded_len() / PAGE_LEN) as u64);
         let request = |channel| call(RoomsClient::new(channel), message);
         self.peers
-            .call_within(node.id, REQUEST_TIMEOUT, request)
+            .call_within(node.id, REQUEST_TIMEOUT + transfer_time, request)
             .await
     }
 }
@@ -477,6 +548,7 @@ fn query(name: &RoomName, identity: &str) -> wire::ParticipantQuery {
     wire::ParticipantQuery {
         room: name.qualified().into_owned(),
         identity: identity.to_owned(),
+        after: None,
     }
 }
 

@@ -8,7 +8,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use tandem_model::{ProjectId, Timestamp};
+use tandem_model::Timestamp;
 use tandem_peers::Sender;
 use tandem_telemetry::spans;
 use tandem_wire::internal as wire;
@@ -19,7 +19,7 @@ use tonic::{Request, Response, Status};
 
 use super::locator::{Goal, Location, Purpose};
 use super::relayed::{Entry, NOTICE_BOUND, RelayedParticipant};
-use super::{LocalNode, from_wire, moves, to_wire};
+use super::{LocalNode, from_wire, moves, pages, to_wire};
 use crate::consultation::{ConsultationCount, ConsultationQuery};
 use crate::{Data, Key, ParticipantHandle, Rooms};
 
@@ -292,25 +292,14 @@ impl wire::rooms_server::Rooms for Service {
         &self,
         request: Request<wire::ListRoomsRequest>,
     ) -> Result<Response<wire::RoomList>, Status> {
-        let wire::ListRoomsRequest { names, project } = request.into_inner();
-        let project =
-            ProjectId::from_field(&project).ok_or_else(|| Status::invalid_argument("project"))?;
-        let names: Vec<&str> = names.iter().map(String::as_str).collect();
-        let rooms = self.rooms.list_rooms(project, &names);
-        Ok(Response::new(wire::RoomList {
-            rooms: rooms.iter().map(to_wire::room).collect(),
-        }))
+        pages::rooms(&self.rooms, request.get_ref()).map(Response::new)
     }
 
     async fn list_participants(
         &self,
         request: Request<wire::ParticipantQuery>,
     ) -> Result<Response<wire::ParticipantList>, Status> {
-        let room = from_wire::name(&request.into_inner().room)?;
-        let participants = self.rooms.list_participants(&room);
-        Ok(Response::new(wire::ParticipantList {
-            participants: participants.iter().map(to_wire::participant).collect(),
-        }))
+        pages::participants(&self.rooms, request.get_ref()).map(Response::new)
     }
 
     async fn count_consultations(

@@ -3,6 +3,7 @@
 mod locality;
 mod messages;
 mod moves;
+mod sizes;
 mod streams;
 mod support;
 
