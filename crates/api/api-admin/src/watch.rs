@@ -1,11 +1,13 @@
 //! Streams recorded changes to readers, with limits on their number and delay.
 //!
 //! Nothing is buffered for a reader: the next change is read when its connection has room. A reader that leaves changes
-//! waiting for too long gets the revision to resume from, and its slot becomes free for another one.
+//! waiting for too long gets the revision to resume from, and its slot becomes free for another one. So does a reader
+//! at a node that no longer gets the changes, because it could not tell that from a quiet cluster.
 
 use std::future::Future;
 use std::pin::Pin;
 use std::task::{Context as Waker, Poll, ready};
+use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
@@ -15,6 +17,7 @@ use tandem_control_plane::{Changes, ControlPlane, JournalError};
 use tandem_model::Revision;
 use tandem_tasks::CancellationToken;
 use tandem_wire::admin as wire;
+use tokio::time::sleep;
 use tokio_stream::Stream;
 
 use crate::changes_to_wire::change;
@@ -24,6 +27,20 @@ const UNREADABLE: Ending = Ending {
     code: Code::Unavailable,
     text: "this node cannot read its journal",
 };
+
+const ISOLATED: Ending = Ending {
+    code: Code::Unavailable,
+    text: "this node hears no leader that has a majority of the voters, so try another node",
+};
+const STALE: Ending = Ending {
+    code: Code::Unavailable,
+    text: "this node stays behind the leader, so try another node",
+};
+
+/// How long this node may lack a committed change, for example while its disk stalls. Longer than an election takes.
+const MAX_STALENESS: Duration = Duration::from_secs(8);
+/// How often a waiting watch checks whether this node still gets the changes.
+const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
 /// All readers of changes on this node.
 #[derive(Clone)]
@@ -35,8 +52,8 @@ pub struct Watchers {
 /// The next item for a reader.
 pub enum Step {
     Change(Box<wire::Change>),
-    /// Nothing has changed for the heartbeat interval.
-    Heartbeat,
+    /// Nothing has changed for the heartbeat interval. The reader has all of its changes up to this revision.
+    Heartbeat(Revision),
     /// The stream ends. The error contains the revision to resume from, or the oldest one that a compaction has left.
     End(ApiError),
 }
@@ -88,6 +105,7 @@ impl Watch {
         if is_late && self.changes.is_behind() {
             return Step::End(self.resumable(Ending::TOO_SLOW));
         }
+        let has_backlog = self.changes.is_behind();
         let step = tokio::select! {
             // In this order, so that a backlog of changes cannot delay a shutdown or outlast the token.
             biased;
@@ -103,10 +121,17 @@ impl Watch {
                 }
                 None => Step::End(self.resumable(Ending::SHUTDOWN)),
             },
-            () = self.reader.heartbeat() => Step::Heartbeat,
+            ending = outdated(&self.plane, has_backlog) => Step::End(self.resumable(ending)),
+            () = self.reader.heartbeat() => self.heartbeat(),
         };
         self.reader.end_wait();
         step
+    }
+
+    fn heartbeat(&self) -> Step {
+        let passed = Revision(self.changes.next_revision().0.saturating_sub(1));
+        // The reader may wait for a future revision.
+        Step::Heartbeat(passed.min(self.plane.revision()))
     }
 
     fn resumable(&self, ending: Ending) -> ApiError {
@@ -122,6 +147,23 @@ impl Watch {
             next: Some(Box::pin(next_of(self))),
             write,
         }
+    }
+}
+
+/// Waits until this node may lack changes that other nodes have.
+async fn outdated(plane: &ControlPlane, has_backlog: bool) -> Ending {
+    // The reader still gets the changes that this node has. But a gap in the journal must not keep it here for ever.
+    if has_backlog {
+        sleep(MAX_STALENESS).await;
+    }
+    loop {
+        if plane.is_isolated() {
+            return ISOLATED;
+        }
+        if plane.status().staleness >= Some(MAX_STALENESS) {
+            return STALE;
+        }
+        sleep(CHECK_INTERVAL).await;
     }
 }
 
@@ -150,7 +192,7 @@ impl<T, F: Fn(Step) -> T + Unpin> Stream for Steps<F> {
         self.next = match step {
             Step::End(_) => None,
             // The future starts when the reader polls it, which shows how long the reader took.
-            Step::Change(_) | Step::Heartbeat => Some(Box::pin(next_of(watch))),
+            Step::Change(_) | Step::Heartbeat(_) => Some(Box::pin(next_of(watch))),
         };
         Poll::Ready(Some((self.write)(step)))
     }

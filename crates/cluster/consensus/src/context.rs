@@ -7,7 +7,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 
 use crate::config::{Profile, Timing};
 use crate::findings::Findings;
-use crate::freshness::Freshness;
+use crate::freshness::{CONTACT_TIMEOUT, Freshness};
 use crate::generated::raft::LeaderReport;
 use crate::hashes::JournalHashes;
 use crate::history::Index;
@@ -29,6 +29,10 @@ const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 /// A leader without contact to a majority refuses writes after this many times `election_max`, as another leader may
 /// have been elected by then.
 const QUORUM_TIMEOUT_ELECTIONS: u32 = 3;
+
+/// A node counts as isolated after this many times `election_max` without a leader. An election ends within three, and
+/// within four if its first vote is split.
+const ISOLATION_ELECTIONS: u32 = 5;
 
 pub(crate) struct NodeContext {
     pub(crate) id: RaftId,
@@ -115,6 +119,28 @@ impl NodeContext {
             return Err(NotApplied::NoQuorum);
         }
         Ok(())
+    }
+
+    /// Notes the last answer of a majority, if this node leads. Other nodes learn that time from the leader's requests.
+    pub(crate) fn note_own_quorum(&self) {
+        let contact = self.network.quorum_contact();
+        // A single voter is its own majority, however old the last acknowledgement is.
+        if self.membership().voter_ids().eq([self.id]) {
+            contact.note(Duration::ZERO);
+        } else if let Ok(leader) = lead::as_leader(&self.raft)
+            && let Some(acked) = leader.last_quorum_acked()
+        {
+            contact.note(acked.age());
+        }
+    }
+
+    /// Whether this node has known of no leader with a majority for longer than an election takes.
+    pub(crate) fn is_isolated(&self) -> bool {
+        let election = ISOLATION_ELECTIONS * self.timing.election_max;
+        // A learner gets only one heartbeat a second, also where elections are quick.
+        let timeout = self.pace.stretch(election).max(CONTACT_TIMEOUT);
+        self.note_own_quorum();
+        self.network.quorum_contact().silence() >= timeout
     }
 
     /// Fails while the members' journals differ or this node's disk takes no writes. Both apply whichever node leads.

@@ -34,6 +34,7 @@ mod open;
 mod own_state;
 mod pace;
 pub mod peers;
+mod quorum_contact;
 mod raft_codec;
 mod recent;
 mod repair;
@@ -53,6 +54,7 @@ mod tie_break;
 mod timers;
 mod transfer;
 mod types;
+mod unchanged;
 
 pub use backup::{Backup, BackupError, RestoreError, Summary, restore, verify};
 pub use codec::{
@@ -80,6 +82,7 @@ pub use status::{LogHealth, MemberStatus, Role, Status};
 pub use store::SimulatedDisk;
 pub use submit::{NotApplied, Recorded, SubmitError, Unknown};
 pub use types::{DiskId, NodeId};
+pub use unchanged::UnchangedRequest;
 
 #[cfg(test)]
 mod round_trip_tests;

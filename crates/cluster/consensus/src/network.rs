@@ -30,6 +30,7 @@ use crate::heartbeat::LearnerHeartbeats;
 use crate::member::Member;
 use crate::pace::Pace;
 use crate::peers::{Hello, Peer, PeerError, Purpose, SCHEMA, Transport, wire};
+use crate::quorum_contact::QuorumContact;
 use crate::raft_codec;
 use crate::revocable::revocable;
 use crate::snapshot::SnapshotFile;
@@ -66,6 +67,7 @@ pub(crate) struct Network {
     cluster: Arc<str>,
     node: NodeId,
     pace: Arc<Pace>,
+    quorum_contact: Arc<QuorumContact>,
     tie_break: Arc<TieBreak>,
     interruptions: watch::Sender<()>,
     /// The members that the last call of [`Self::restart_replication`] has named.
@@ -90,6 +92,7 @@ impl Network {
             cluster: cluster.into(),
             node,
             pace,
+            quorum_contact: Arc::default(),
             tie_break: Arc::default(),
             interruptions: watch::Sender::new(()),
             stalled: watch::Sender::default(),
@@ -99,6 +102,17 @@ impl Network {
 
     pub(crate) fn tie_break(&self) -> &TieBreak {
         &self.tie_break
+    }
+
+    pub(crate) fn quorum_contact(&self) -> &QuorumContact {
+        &self.quorum_contact
+    }
+
+    fn append_encoder(&self) -> AppendEncoder {
+        AppendEncoder {
+            pace: Arc::clone(&self.pace),
+            quorum_contact: Arc::clone(&self.quorum_contact),
+        }
     }
 
     /// Fails all open streams of entries. Raft then decides anew whether a member gets entries or a snapshot.
@@ -244,7 +258,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
             let pending = PendingRequests::default();
             let interruption = self.network.interruption(self.target, pending.clone());
             let peer = self.peer(self.purpose);
-            match append(peer, Arc::clone(&self.network.pace), input, pending).await {
+            match append(peer, self.network.append_encoder(), input, pending).await {
                 Ok(answers) => Ok(interruptible(answers, async move {
                     // The requests end with the answers, before openraft opens the next stream.
                     let _guard = guard;
@@ -351,7 +365,7 @@ impl Connection {
     }
 
     async fn heartbeat(&mut self, request: AppendEntriesRequest<TypeConfig>) -> AppendAnswer {
-        let pace = Arc::clone(&self.network.pace);
+        let encoder = self.network.append_encoder();
         // Taken, so that the stream ends if openraft drops this heartbeat. Its late answer must not count for the next one.
         let open = self.voter_heartbeats.take();
         let peer = self.heartbeat_peer();
@@ -361,7 +375,7 @@ impl Connection {
                 .send(request.prev_log_id, async move {
                     let requests = stream::iter([request]);
                     let pending = PendingRequests::default();
-                    next_answer(&mut append(peer, pace, requests, pending).await?).await
+                    next_answer(&mut append(peer, encoder, requests, pending).await?).await
                 });
         }
         let mut measurement = Measurement {
@@ -374,7 +388,7 @@ impl Connection {
                 stream.send(request);
                 stream
             }
-            None => HeartbeatStream::open(peer, pace, request).await?,
+            None => HeartbeatStream::open(peer, encoder, request).await?,
         };
         let answer = stream.answer().await?;
         measurement.round_trip = Some(sent_at.elapsed());
@@ -434,14 +448,14 @@ impl HeartbeatStream {
     /// The first request leaves with the opening, so that it needs only one round trip.
     async fn open(
         peer: Arc<dyn Peer>,
-        pace: Arc<Pace>,
+        encoder: AppendEncoder,
         first: AppendEntriesRequest<TypeConfig>,
     ) -> Result<Self, RPCError<TypeConfig>> {
         let generation = peer.generation();
         let (requests, mut later) = mpsc::channel(1);
         let later = stream::poll_fn(move |context| later.poll_recv(context));
         let all = stream::iter([first]).chain(later);
-        let answers = append(peer, pace, all, PendingRequests::default()).await?;
+        let answers = append(peer, encoder, all, PendingRequests::default()).await?;
         Ok(Self {
             generation,
             requests,
@@ -476,16 +490,28 @@ impl Drop for Measurement<'_> {
     }
 }
 
+/// Adds the leader's present state to each request of a stream.
+struct AppendEncoder {
+    pace: Arc<Pace>,
+    quorum_contact: Arc<QuorumContact>,
+}
+
+impl AppendEncoder {
+    fn encode(&self, request: &AppendEntriesRequest<TypeConfig>) -> wire::AppendRequest {
+        raft_codec::append_to_wire(request, &self.pace, self.quorum_contact.silence())
+    }
+}
+
 /// Opens a stream of requests to a peer, and keeps the unanswered ones in `pending`.
 async fn append(
     peer: Arc<dyn Peer>,
-    pace: Arc<Pace>,
+    encoder: AppendEncoder,
     requests: impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 'static,
     pending: PendingRequests,
 ) -> Result<AppendAnswers<'static>, RPCError<TypeConfig>> {
     let sent = pending.clone();
     let requests = requests.map(move |request| {
-        let request = raft_codec::append_to_wire(&request, &pace);
+        let request = encoder.encode(&request);
         sent.add(request.encoded_len() as u64);
         request
     });

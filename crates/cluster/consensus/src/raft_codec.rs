@@ -1,6 +1,7 @@
 //! Converts openraft's messages to `tandem.raft.v1` and back.
 
 use std::io;
+use std::time::Duration;
 
 use openraft::raft::{
     AppendEntriesRequest, StreamAppendError, StreamAppendResult, TransferLeaderRequest,
@@ -20,9 +21,11 @@ type Answer = StreamAppendResult<TypeConfig>;
 pub(crate) fn append_to_wire(
     request: &AppendEntriesRequest<TypeConfig>,
     pace: &Pace,
+    quorum_silence: Duration,
 ) -> wire::AppendRequest {
     wire::AppendRequest {
         slow: pace.is_slow_for_followers(),
+        quorum_silence_ms: u32::try_from(quorum_silence.as_millis()).unwrap_or(u32::MAX),
         vote: Some(vote_to_wire(&request.vote)),
         previous: request.prev_log_id.as_ref().map(log_id_to_wire),
         entries: request.entries.iter().map(entry_to_wire).collect(),

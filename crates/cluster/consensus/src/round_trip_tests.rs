@@ -1,6 +1,7 @@
 //! Round trips of the events, of Raft's messages, and of the head of a snapshot.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use openraft::EntryPayload;
 use openraft::raft::{
@@ -14,19 +15,20 @@ use crate::generated::{events, raft as wire};
 use crate::pace::{Distance, Pace};
 use crate::raft_codec::*;
 use crate::repair::Repair;
-use crate::snapshot::SnapshotDir;
+use crate::snapshot::{KnownRequests, SnapshotDir};
 use crate::store::record_file::Reader;
 use crate::types::{
     DiskId, Entry, Group, LogId, Membership, RaftId, Record, SnapshotMeta, StoredMembership,
     TypeConfig, Vote,
 };
-use crate::{Member, Roles, decode, encode};
+use crate::{Member, Roles, UnchangedRequest, decode, encode};
 
 samples! { s,
     type DiskId = Self(s.any());
     struct RaftId { node, disk }
     struct Member { address, http, region, roles }
     struct Roles { voter, gateway, rooms }
+    struct UnchangedRequest { event_id, revision, tag }
 }
 
 pub(crate) fn log_id(s: &mut Sampler) -> LogId {
@@ -50,20 +52,29 @@ fn membership(s: &mut Sampler) -> Membership {
 }
 
 fn entry(s: &mut Sampler) -> Entry {
-    let group = |s: &mut Sampler| Group::new(s.list(|s| Record::new(s.any())));
+    let group = |s: &mut Sampler| match s.any() {
+        Some(request) => Group::from_unchanged(request),
+        None => Group::new(s.list(|s| Record::new(s.any()))),
+    };
     let payload = variant!(s, EntryPayload { Blank, Normal(group(s)), Membership(membership(s)) });
     let log_id = log_id(s);
     Entry { log_id, payload }
 }
 
+type GroupContent<'a> = (Vec<&'a Envelope>, Option<&'a UnchangedRequest>);
+
 /// A form of an entry that can be compared.
-fn content(entry: &Entry) -> (LogId, Option<Vec<&Envelope>>, Option<&Membership>) {
+fn content(entry: &Entry) -> (LogId, Option<GroupContent<'_>>, Option<&Membership>) {
     let Entry { log_id, payload } = entry;
     match payload {
         EntryPayload::Blank => (*log_id, None, None),
         EntryPayload::Normal(group) => {
             let envelopes = group.records().iter().map(|record| &**record.partial());
-            (*log_id, Some(envelopes.collect()), None)
+            (
+                *log_id,
+                Some((envelopes.collect(), group.unchanged())),
+                None,
+            )
         }
         EntryPayload::Membership(membership) => (*log_id, None, Some(membership)),
     }
@@ -93,7 +104,7 @@ fn envelopes() {
 fn replication() {
     RoundTrips::new(
         "raft",
-        "AppendRequest AppendReply Entry LogId Vote Membership Node",
+        "AppendRequest AppendReply Entry LogId Vote Membership Node UnchangedRequest",
     )
     .seeds(200)
     .run(|s| {
@@ -101,7 +112,10 @@ fn replication() {
             vote: vote(s), prev_log_id: s.maybe(log_id), entries: s.list(entry), leader_commit: s.maybe(log_id),
         });
         let pace = Pace::new(s.pick(&[Distance::Local, Distance::Regions]));
-        let message = s.send(&append_to_wire(&request, &pace));
+        let silence_ms: u32 = s.any();
+        let silence = Duration::from_millis(silence_ms.into());
+        let message = s.send(&append_to_wire(&request, &pace, silence));
+        assert_eq!(message.quorum_silence_ms, silence_ms);
         assert_eq!(message.slow, pace.is_slow_for_followers());
         let read = append_from_wire(message).expect("valid");
         assert_same_fields!(read, request, AppendEntriesRequest { vote, prev_log_id, leader_commit; entries });
@@ -166,13 +180,18 @@ fn snapshot_head() {
             let dir = tempfile::tempdir().expect("a directory");
             let snapshots = SnapshotDir::open(dir.path().to_owned()).expect("opened");
 
-            let texts = event_ids.iter().map(ToString::to_string).collect();
-            let file = snapshots.write(&meta, &catalog, texts).expect("written");
+            let unchanged: Vec<UnchangedRequest> = s.any();
+            let requests = KnownRequests {
+                event_ids: event_ids.iter().map(ToString::to_string).collect(),
+                unchanged: unchanged.clone(),
+            };
+            let file = snapshots.write(&meta, &catalog, requests).expect("written");
 
             let mut reader = Reader::open(&dir.path().join("catalog")).expect("opened");
             s.send(&reader.head().expect("a head"));
             let read = file.read().expect("valid");
             assert_eq!((read.meta, read.event_ids), (meta, event_ids));
+            assert_eq!(read.unchanged, unchanged);
             assert_eq!(read.catalog.revision(), catalog.revision());
             assert_eq!(
                 read.catalog.default_project().revisions_since_change(),

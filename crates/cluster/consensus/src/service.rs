@@ -8,6 +8,7 @@
 //! is gone and the log's files are closed, and an idle connection must not delay that.
 
 use std::sync::{Arc, Mutex, Weak};
+use std::time::Duration;
 
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
@@ -244,6 +245,7 @@ fn accept(
     request: wire::AppendRequest,
 ) -> Result<AppendEntriesRequest<TypeConfig>, PeerError> {
     let is_slow = request.slow;
+    let quorum_silence = Duration::from_millis(request.quorum_silence_ms.into());
     let request = raft_codec::append_from_wire(request).map_err(|error| {
         tracing::error!(%error, "the leader sent a malformed message");
         failed(error)
@@ -259,6 +261,7 @@ fn accept(
     // A deposed leader must not choose this node's timeouts, or make this node look up to date.
     if request.vote.leader_id.term >= term {
         context.pace.follow(is_slow);
+        context.network.quorum_contact().note(quorum_silence);
         let index = |id: LogId| id.index;
         context
             .freshness

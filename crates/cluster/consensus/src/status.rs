@@ -207,7 +207,10 @@ impl Status {
         if self.leader.is_none() || !is_in_contact {
             return Some("this node hears no leader".to_owned());
         }
-        context.findings.obstacle(self.term)
+        // The leader's own report of that waits for the members that do not answer, and so comes seconds later.
+        let lacks_quorum = context.network.quorum_contact().silence() >= CONTACT_TIMEOUT;
+        let obstacle = context.findings.obstacle(self.term);
+        obstacle.or_else(|| lacks_quorum.then(|| NotApplied::NoQuorum.to_string()))
     }
 }
 

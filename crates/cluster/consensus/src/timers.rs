@@ -18,8 +18,14 @@ const SLOW_DISK_LEASES: u32 = 5;
 /// Runs until it is aborted, or Raft stops.
 pub(crate) async fn drive_timers(context: Arc<NodeContext>) {
     let mut server = context.raft.server_metrics();
+    let mut was_leader = false;
     loop {
         let is_leader = server.borrow_and_update().state.is_leader();
+        if is_leader && !was_leader {
+            // A majority has just voted. Otherwise, the first requests of the term would leave their receivers isolated.
+            context.network.quorum_contact().note(Duration::ZERO);
+        }
+        was_leader = is_leader;
         let pause = if is_leader {
             lead(&context).await
         } else {
@@ -39,6 +45,7 @@ pub(crate) async fn drive_timers(context: Arc<NodeContext>) {
 /// Sends a heartbeat, and returns the time until the next.
 async fn lead(context: &NodeContext) -> Duration {
     context.raft.runtime_config().tick(false);
+    context.note_own_quorum();
     // A leader with a full disk lets the others elect a new one.
     if !context.space.is_full() {
         // If Raft has stopped, no heartbeat is needed.

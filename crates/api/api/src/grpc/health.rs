@@ -1,4 +1,4 @@
-//! The gRPC health service (`grpc.health.v1`), which agrees with `/readyz`.
+//! The gRPC health service (`grpc.health.v1`), which agrees with `/readyz`, and under the name `writez` with `/writez`.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,6 +13,9 @@ use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 use crate::methods::rpc_names;
 use crate::ready::Readiness;
 
+/// The name for clients that balance changes or watches.
+const WRITEZ: &str = "writez";
+
 /// How often a watch checks for a change.
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -20,22 +23,31 @@ const WATCH_INTERVAL: Duration = Duration::from_secs(1);
 pub(crate) struct HealthService {
     /// A closure, because under `#[async_trait]` rustc takes seconds to prove that all of [`Readiness`] is `Send`.
     is_ready: Arc<dyn Fn() -> bool + Send + Sync>,
+    can_write: Arc<dyn Fn() -> bool + Send + Sync>,
     /// Ends the watches when the server stops.
     stopping: CancellationToken,
 }
 
 impl HealthService {
     pub(crate) fn new(readiness: Readiness, stopping: CancellationToken) -> Self {
-        let is_ready = Arc::new(move || readiness.not_ready_reason().is_none());
-        Self { is_ready, stopping }
+        let writes = readiness.clone();
+        Self {
+            is_ready: Arc::new(move || readiness.not_ready_reason().is_none()),
+            can_write: Arc::new(move || writes.write_obstacle().is_none()),
+            stopping,
+        }
     }
 
     async fn status(&self, service: &str) -> ServingStatus {
-        // The empty name stands for the whole server.
-        if !service.is_empty() && !rpc_names().any(|(known, _)| known == service) {
+        let is_serving = if service == WRITEZ {
+            (self.can_write)()
+        } else if service.is_empty() || rpc_names().any(|(known, _)| known == service) {
+            // The empty name stands for the whole server.
+            (self.is_ready)()
+        } else {
             return ServingStatus::ServiceUnknown;
-        }
-        if (self.is_ready)() {
+        };
+        if is_serving {
             ServingStatus::Serving
         } else {
             ServingStatus::NotServing
@@ -80,7 +92,7 @@ impl Health for HealthService {
         let status = self.status(&service).await;
         if status == ServingStatus::ServiceUnknown {
             let text = format!(
-                "unknown service {service:?}: leave service empty to check the whole server"
+                "unknown service {service:?}: leave service empty to check the whole server, or name {WRITEZ:?}"
             );
             return Err(Status::not_found(text));
         }

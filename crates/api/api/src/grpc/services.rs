@@ -222,12 +222,18 @@ type Messages = BoxStream<'static, Result<Bytes, Status>>;
 type Changes = Steps<fn(Step) -> Result<Bytes, Status>>;
 
 fn response(step: Step) -> Result<Bytes, Status> {
-    let change = match step {
-        Step::Change(change) => Some(*change),
-        Step::Heartbeat => None,
+    let response = match step {
+        Step::Change(change) => admin_wire::WatchResponse {
+            revision: change.revision,
+            change: Some(*change),
+        },
+        Step::Heartbeat(revision) => admin_wire::WatchResponse {
+            revision: revision.0,
+            change: None,
+        },
         Step::End(error) => return Err(error.into()),
     };
-    Ok(admin_wire::WatchResponse { change }.encode_to_vec().into())
+    Ok(response.encode_to_vec().into())
 }
 
 #[cfg(test)]

@@ -150,7 +150,7 @@ fn event(step: Step) -> Result<Event, Infallible> {
         Step::Change(change) => Event::default().id(change.revision.to_string()).data(
             serde_json::to_string(&change).expect("a message has a JSON form with text as keys"),
         ),
-        Step::Heartbeat => Event::default().comment("heartbeat"),
+        Step::Heartbeat(_) => Event::default().comment("heartbeat"),
         Step::End(error) => Event::default().event("resume").data(error.body()),
     })
 }

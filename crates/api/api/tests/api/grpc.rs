@@ -152,7 +152,7 @@ const SERVICES: [&str; 3] = [
 ];
 
 /// The status of a service; `None` if it is unknown.
-async fn health(channel: &Channel, service: &str) -> Option<ServingStatus> {
+pub(crate) async fn health(channel: &Channel, service: &str) -> Option<ServingStatus> {
     let request = HealthCheckRequest {
         service: service.to_owned(),
     };

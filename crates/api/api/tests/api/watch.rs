@@ -9,12 +9,15 @@ use hyper_util::client::legacy::Client;
 use hyper_util::rt::TokioExecutor;
 use serde_json::{Value, json};
 use tandem_api::{Options, WatchBounds};
-use tandem_test_kit::TIMEOUT;
+use tandem_test_kit::{TIMEOUT, wait_until_async};
 use tandem_wire::admin::admin_client::AdminClient;
 use tandem_wire::admin::change_event::Kind;
 use tandem_wire::admin::{WatchRequest, WatchResponse};
 use tonic::{Code, Streaming};
+use tonic_health::pb::health_check_response::ServingStatus;
 
+use crate::cluster::Nodes;
+use crate::grpc::{channel, health};
 use crate::support::{Servers, all_grants, token};
 
 /// A stream of server-sent events.
@@ -313,7 +316,68 @@ async fn heartbeats() {
     assert_eq!(beat, WatchResponse::default());
     add(&servers, 1).await;
     assert_eq!(events.ids(1).await, [1]);
+    for from in [2, 1_000] {
+        let mut stream = grpc(&servers, from).await.expect("opens");
+        let beat = message(&mut stream).await.expect("a heartbeat");
+        assert_eq!((beat.change, beat.revision), (None, 1));
+    }
     servers.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn isolated_node_says_so() {
+    let mut nodes = Nodes::start(2).await;
+    add(&nodes.at(1).servers, 1).await;
+    let last = nodes.follower();
+    let servers = &nodes.at(last).servers;
+    let mut events = Events::open(servers, "", None).await;
+    assert_eq!(events.ids(1).await, [1]);
+    let channel = channel(servers).await;
+    let is_writable = async || health(&channel, "writez").await == Some(ServingStatus::Serving);
+    let writable = async { while !is_writable().await {} };
+    tokio::time::timeout(TIMEOUT, writable)
+        .await
+        .expect("serves");
+
+    nodes.stop(3 - last).await;
+    let servers = &nodes.at(last).servers;
+    wait_until_async("the node is isolated", || servers.plane.is_isolated()).await;
+    let end = loop {
+        let event = events.next().await.expect("a last event");
+        if event.comment.is_empty() {
+            break event;
+        }
+    };
+    assert_eq!(end.name, "resume");
+    assert_eq!(end.json()["meta"]["resume_from"], "2");
+    assert_eq!(
+        health(&channel, "writez").await,
+        Some(ServingStatus::NotServing)
+    );
+
+    // A new reader still gets the changes that the node has.
+    let mut stream = grpc(servers, 0).await.expect("opens");
+    assert_eq!(message(&mut stream).await.expect("a change").revision, 1);
+    let status = message(&mut stream).await.expect_err("the end");
+    assert_eq!(status.code(), Code::Unavailable);
+    assert_eq!(status.metadata().get("resume_from").expect("named"), "2");
+
+    let trunk = json!({"trunk": {"numbers": ["+15550002"]}}).to_string();
+    let refused = servers
+        .post("livekit.SIP/CreateSIPInboundTrunk", trunk)
+        .await;
+    assert_eq!(refused.json()["meta"]["applied"], "no");
+    assert!(
+        refused.text().contains("try another node"),
+        "{}",
+        refused.text()
+    );
+    let wait = ("Tandem-Wait-Revision", "2");
+    let behind = servers
+        .post_with("livekit.SIP/ListSIPInboundTrunk", wait, &json!({}))
+        .await;
+    assert_eq!(behind.json()["meta"]["isolated"], "true");
+    nodes.stop_all().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -18,6 +18,9 @@ const BACKOFF: Duration = Duration::from_millis(50);
 /// How long the answer to a write waits until this node has applied it. Usually both arrive together.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(5);
 
+const ISOLATED: &str =
+    "this node hears no leader that has a majority of the voters: try another node";
+
 /// The leader of the log, as far as this node knows.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Leader {
@@ -78,7 +81,7 @@ impl Forwarding<'_> {
     /// write to another leader, given by its id and address. The error says whether any try may have recorded the write.
     ///
     /// # Errors
-    /// [`ForwardError`] after `time_limit`.
+    /// [`ForwardError`] after `time_limit`, and as soon as this node is [isolated](Consensus::is_isolated).
     pub async fn write<T, F, G>(
         self,
         time_limit: Duration,
@@ -99,13 +102,11 @@ impl Forwarding<'_> {
                 Leader::At { node, .. } => tokio::select! {
                     answer = there(node) => answer,
                     // The request may hang for a long time although another node leads by now.
-                    () = self.leader_changed(node) => {
-                        Err(Undecided::Unknown(format!("node {node} is no longer the leader")))
-                    }
+                    cause = self.leader_lost(node) => Err(Undecided::Unknown(cause)),
                 },
             }
         };
-        let decided = retry(time_limit, first, attempt).await?;
+        let decided = retry(time_limit, first, || self.0.is_isolated(), attempt).await?;
         if let Some(revision) = decided.revision {
             // The client may read from this node next, and must then see its own write.
             let mut revisions = self.0.revisions();
@@ -117,22 +118,36 @@ impl Forwarding<'_> {
         Ok(decided.answer)
     }
 
-    async fn leader_changed(self, leader: NodeId) {
+    /// Waits until no answer can be expected from `leader`, and returns the cause.
+    async fn leader_lost(self, leader: NodeId) -> String {
         while matches!(self.0.leader(), Leader::At { node, .. } if node == leader) {
+            if self.0.is_isolated() {
+                return ISOLATED.to_owned();
+            }
             sleep(BACKOFF).await;
         }
+        format!("node {leader} is no longer the leader")
     }
 }
 
 async fn retry<T, F: Future<Output = Result<T, Undecided>>>(
     time_limit: Duration,
     first: Undecided,
+    is_isolated: impl Fn() -> bool,
     mut attempt: impl FnMut() -> F,
 ) -> Result<T, Undecided> {
     let deadline = Instant::now() + time_limit;
     let mut may_be_recorded = matches!(first, Undecided::Unknown(_));
     let mut previous = None;
     loop {
+        // Before the try, so that the client can be sure that a write which begins now is not recorded.
+        if is_isolated() {
+            return Err(if may_be_recorded {
+                Undecided::Unknown(ISOLATED.to_owned())
+            } else {
+                Undecided::NotApplied(ISOLATED.to_owned())
+            });
+        }
         let last = match timeout_at(deadline, attempt()).await {
             Ok(Ok(decided)) => return Ok(decided),
             Ok(Err(undecided)) => undecided,
@@ -180,10 +195,15 @@ mod tests {
     /// Returns these results in turn, and then repeats the last one.
     async fn run(first: Undecided, attempts: &[Attempt]) -> (Attempt, usize) {
         let mut made = 0;
-        let outcome = retry(LIMIT, first, || {
-            made += 1;
-            std::future::ready(attempts[made.min(attempts.len()) - 1].clone())
-        });
+        let outcome = retry(
+            LIMIT,
+            first,
+            || false,
+            || {
+                made += 1;
+                std::future::ready(attempts[made.min(attempts.len()) - 1].clone())
+            },
+        );
         (outcome.await, made)
     }
 
@@ -218,7 +238,7 @@ mod tests {
             sleep(LIMIT / 2).await;
             Attempt::Err(Undecided::NotApplied("the disk is full".to_owned()))
         };
-        let outcome = retry(LIMIT, no(), slow).await;
+        let outcome = retry(LIMIT, no(), || false, slow).await;
         assert!(
             matches!(outcome, Err(Undecided::Unknown(text)) if text.ends_with("the disk is full"))
         );
@@ -227,7 +247,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn hanging_leader_times_out() {
         let begun = Instant::now();
-        let outcome = retry(LIMIT, no(), std::future::pending::<Attempt>).await;
+        let outcome = retry(LIMIT, no(), || false, std::future::pending::<Attempt>).await;
         assert!(matches!(outcome, Err(Undecided::Unknown(_))));
         assert_eq!(begun.elapsed(), LIMIT);
     }

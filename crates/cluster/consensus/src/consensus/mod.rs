@@ -7,6 +7,7 @@
 mod forward;
 mod membership;
 mod repair_plan;
+mod repeats;
 mod stalls;
 mod successor;
 mod supervisor;
@@ -381,6 +382,13 @@ impl Consensus {
                 address: member.address.clone(),
             },
         }
+    }
+
+    /// Whether this node has known of no leader with a majority for longer than an election takes: 3 s, or 7.5 s between
+    /// regions. Other nodes may then record changes that this one does not get.
+    #[must_use]
+    pub fn is_isolated(&self) -> bool {
+        self.context.is_isolated()
     }
 
     /// Waits until this node, as leader, has the catalog of its own term. An answer that the caller takes from

@@ -41,8 +41,12 @@ pub struct Entry {
 }
 /// Nested message and enum types in `Entry`.
 pub mod entry {
-    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Blank {}
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Blank {
+        /// A release that does not know this field reads an ordinary blank entry.
+        #[prost(message, optional, tag = "1")]
+        pub unchanged_request: ::core::option::Option<super::UnchangedRequest>,
+    }
     /// Several envelopes that were committed together. A single one is stored in `envelope`.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Envelopes {
@@ -52,7 +56,7 @@ pub mod entry {
     }
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Payload {
-        /// The first entry of a leader's term.
+        /// An entry without a revision, such as the first one of a leader's term.
         #[prost(message, tag = "2")]
         Blank(Blank),
         /// An encoded `tandem.events.v1.Envelope`.
@@ -63,6 +67,18 @@ pub mod entry {
         #[prost(message, tag = "5")]
         Envelopes(Envelopes),
     }
+}
+/// A request with an idempotency key that has changed nothing. Its repeat must not change anything either.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UnchangedRequest {
+    #[prost(string, tag = "1")]
+    pub event_id: ::prost::alloc::string::String,
+    /// The revision at which it was decided.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    /// A keyed hash of the request, which tells its repeat from another request with the same key.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub tag: ::prost::bytes::Bytes,
 }
 /// The members of the cluster. There are two configurations while one replaces the other.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -134,6 +150,9 @@ pub struct SnapshotHead {
     pub project_writes: ::prost::alloc::vec::Vec<ProjectWrites>,
     #[prost(message, repeated, tag = "112")]
     pub delta_chains: ::prost::alloc::vec::Vec<DeltaChain>,
+    /// Oldest first.
+    #[prost(message, repeated, tag = "120")]
+    pub unchanged_requests: ::prost::alloc::vec::Vec<UnchangedRequest>,
 }
 /// The number of deltas since an object was last stored whole.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -184,6 +203,9 @@ pub struct AppendRequest {
     /// Whether the followers must use the timeouts for voters in several regions.
     #[prost(bool, tag = "5")]
     pub slow: bool,
+    /// The time since a majority of the voters has answered the leader.
+    #[prost(uint32, tag = "6")]
+    pub quorum_silence_ms: u32,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendReply {

@@ -10,6 +10,7 @@ mod elections;
 mod faults;
 mod history;
 mod invariants;
+mod isolation;
 mod load;
 mod net;
 mod replication;

@@ -23,6 +23,12 @@ impl ControlPlane {
         self.consensus().leader()
     }
 
+    /// Whether this node has known of no leader with a majority for longer than an election takes.
+    #[must_use]
+    pub fn is_isolated(&self) -> bool {
+        self.consensus().is_isolated()
+    }
+
     /// Waits until this node, as leader, has applied the log up to its own term, so that its catalog is current.
     ///
     /// # Errors
