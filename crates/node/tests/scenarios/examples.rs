@@ -149,6 +149,14 @@ fn run_grpc_client(language: &str, tool: &str) {
     assert!(readme.expect("readable").contains(&block), "{printed}");
 }
 
+/// `long grpc-clients` tests the file.
+#[test]
+fn documented_service_config_is_that_of_the_examples() {
+    let read = |path| std::fs::read_to_string(format!("{ROOT}/{path}")).expect("readable");
+    let block = format!("```json\n{}```", read("examples/grpc/service_config.json"));
+    assert!(read("docs/applications/grpc-failover.md").contains(&block));
+}
+
 #[test]
 #[ignore = "needs Python"]
 fn grpc_client_in_python() {
