@@ -160,48 +160,57 @@ impl Numbers {
         let Number { number, rule } = self.find(&catalog, sid).await?;
         let attributes = attributes(form);
         let name = form.take("FriendlyName");
-        match rule {
-            Some(rule) if rule.spec.scope.numbers.len() > 1 => {
-                let text = format!(
-                    "rule {} has this number and others, which would change too: give the number a rule of its own",
-                    rule.id
-                );
-                return Err(ApiError::new(Code::FailedPrecondition, text));
+        let command = match rule {
+            Some(rule) => {
+                self.update_rules(&rules_like(rule, &number, &catalog), name, attributes)?
             }
-            Some(rule) => self.update_rule(context, rule, name, attributes).await?,
-            None => self.create_rule(context, &number, name, attributes).await?,
-        }
+            None => self.create_rule(&number, name, attributes)?,
+        };
+        self.commands.execute(context, command).await?;
         self.fetch(context, sid).await
     }
 
-    async fn update_rule(
+    fn update_rules(
         &self,
-        context: &Context,
-        rule: &DispatchRule,
+        rules: &[&DispatchRule],
         name: Option<String>,
         attributes: BTreeMap<String, String>,
-    ) -> Result<(), ApiError> {
+    ) -> Result<Command, ApiError> {
+        if let Some(rule) = rules.iter().find(|rule| rule.spec.scope.numbers.len() > 1) {
+            let text = format!(
+                "rule {} has this number and others, which would change too: give the number a rule of its own",
+                rule.id
+            );
+            return Err(ApiError::new(Code::FailedPrecondition, text));
+        }
         let update = wire::SipDispatchRuleUpdate {
             name,
             attributes,
             ..wire::SipDispatchRuleUpdate::default()
         };
-        let update = self.secrets.reader().rule_update(update)?;
-        let command = Command::UpdateDispatchRule(rule.id.clone(), Box::new(update));
-        self.commands.execute(context, command).await.map(drop)
+        let mut update = self.secrets.reader().rule_update(update)?;
+        let mut commands = Vec::new();
+        for rule in rules {
+            commands.push(Command::UpdateDispatchRule(
+                rule.id.clone(),
+                Box::new(update.clone()),
+            ));
+            // The name of the number is that of its first rule.
+            update.name = None;
+        }
+        Ok(Command::All(commands))
     }
 
-    async fn create_rule(
+    fn create_rule(
         &self,
-        context: &Context,
         number: &PhoneNumber,
         name: Option<String>,
         mut attributes: BTreeMap<String, String>,
-    ) -> Result<(), ApiError> {
+    ) -> Result<Command, ApiError> {
         attributes.retain(|_, value| !value.is_empty());
         // A rule without an application would take the number's calls from a more general rule.
         if !attributes.contains_key(attribute::VOICE_URL) {
-            return Ok(());
+            return Ok(Command::All(Vec::new()));
         }
         let individual = wire::SipDispatchRuleIndividual {
             room_prefix: "call-".to_owned(),
@@ -219,9 +228,32 @@ impl Numbers {
             ..wire::SipDispatchRuleInfo::default()
         };
         let spec = self.secrets.reader().dispatch_rule(rule)?;
-        let command = Command::CreateDispatchRule(Box::new(spec));
-        self.commands.execute(context, command).await.map(drop)
+        Ok(Command::CreateDispatchRule(Box::new(spec)))
     }
+}
+
+/// A rule of a number, and those that take the same calls to it from other trunks, such as that of a second carrier.
+fn rules_like<'a>(
+    first: &'a DispatchRule,
+    number: &'a PhoneNumber,
+    catalog: &'a ProjectCatalog,
+) -> Vec<&'a DispatchRule> {
+    let pin = |rule: &DispatchRule| rule.spec.pin.as_ref().map(|pin| pin.tag);
+    let is_of_carrier = |rule: &DispatchRule| {
+        let mut trunks = rule.spec.scope.trunk_ids.iter();
+        trunks.any(|id| catalog.inbound_trunk(id).is_some())
+    };
+    let others = catalog
+        .rules_of_number(number)
+        .map(Arc::as_ref)
+        .filter(|other| {
+            other.id != first.id
+                && is_of_carrier(first)
+                && is_of_carrier(other)
+                && pin(other) == pin(first)
+                && other.spec.scope.inbound_numbers == first.spec.scope.inbound_numbers
+        });
+    std::iter::once(first).chain(others).collect()
 }
 
 impl Number<'_> {

@@ -113,6 +113,12 @@ impl<'a> NumberDirectory<'a> {
         trunks
     }
 
+    /// Whether another trunk lists a number or block in the same form, so that the source of a call may choose between them.
+    #[must_use]
+    pub fn has_several_trunks(&self, number: &str) -> bool {
+        self.trunks_listing(number).nth(1).is_some()
+    }
+
     /// The trunks that list a number, those with a block that has it, and those for any number.
     fn trunks_of(&self, number: &str) -> impl Iterator<Item = &'a InboundTrunk> {
         let is_listed = self.trunks_listing(number).next().is_some();

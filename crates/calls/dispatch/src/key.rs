@@ -41,6 +41,11 @@ impl Key {
         Self(self.0 ^ called, self.1 ^ called.rotate_left(32))
     }
 
+    /// Combines the key of a pair of numbers (`self`) with that of one of its several trunks.
+    pub(crate) fn with_trunk(self, trunk: Self) -> Self {
+        Self(self.0 ^ trunk.0, self.1 ^ trunk.1)
+    }
+
     /// Eight bits that distinguish most keys in one leaf of a trie.
     pub(crate) fn tag(self) -> u8 {
         let [.., tag] = self.0.to_le_bytes();

@@ -185,6 +185,15 @@ impl EntryBase {
         self.key
     }
 
+    pub(crate) fn with_key(self, key: Key) -> Self {
+        Self { key, ..self }
+    }
+
+    /// Of a large trunk, only the id may be read.
+    pub(crate) fn trunk(&self) -> &TrunkFilter {
+        &self.trunk_filter
+    }
+
     /// The rules in this entry.
     pub(crate) fn rules(&self) -> &[Candidate] {
         &self.rules
@@ -211,6 +220,10 @@ impl<const PROBES: usize> TrunkEntry<PROBES> {
 }
 
 impl<'m> TrunkMatch<'m> {
+    pub(crate) fn base(self) -> &'m EntryBase {
+        self.base
+    }
+
     /// Replaces a stub by the current version of its trunk.
     pub(crate) fn resolve(mut self, trunks: &'m Trie<Arc<TrunkFilter>>) -> Option<Self> {
         if self.base.has_stub {

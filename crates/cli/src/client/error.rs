@@ -109,6 +109,9 @@ impl ClientError {
             Self::Refused { meta, .. } if meta.contains_key("sip_status_code") => {
                 "find the call with `tandem call list`; `tandem call trace ID` shows the peer's answer"
             }
+            Self::Refused { message, .. } if message.starts_with("Conflicting inbound SIP") => {
+                "remove the number from one trunk, or give both allowed addresses that do not overlap"
+            }
             Self::Refused {
                 is_conflict: true, ..
             } => "look at the conflicting object or change, adjust it or yours, and try again",

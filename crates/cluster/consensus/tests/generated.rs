@@ -53,6 +53,9 @@ const ATTRIBUTE_SETTINGS: [&str; 16] = [
     "tandem.voice.twiml=rule:",
 ];
 
+/// States that need no new field, and that an earlier release would fold differently: the key, and the name in errors.
+const MEANINGS: [(&str, &str); 1] = [("shared-numbers", "InboundTrunk.numbers_of_several_trunks")];
+
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.
 #[test]
 fn schema_ledger_is_current() {
@@ -105,6 +108,7 @@ fn ledger_lines(pool: &DescriptorPool) -> Vec<String> {
             .map(|event| format!("WebhookEvent {0} {0} -", event.as_str())),
     );
     lines.extend(ATTRIBUTE_SETTINGS.map(|prefix| format!("Attribute {prefix} {prefix} -")));
+    lines.extend(MEANINGS.map(|(key, name)| format!("Meaning {key} {name} -")));
     lines
         .iter()
         .map(|line| line.replace("tandem.events.v1.", ""))

@@ -67,6 +67,7 @@ mod route_attempts;
 mod routing;
 mod second_leg;
 mod secure;
+mod shared_numbers;
 mod sign_in;
 mod silence;
 mod sip_threads;

@@ -66,10 +66,14 @@ const columnsFor = (rows: NumberRouting[]): Column<NumberRouting>[] => [
   {
     title: "Trunk",
     optional: true,
-    cell: ({trunk_id, trunk_name}) =>
-      trunk_id === ACCOUNTS_TRUNK
-        ? "SIP accounts"
-        : trunk_id && <ObjectLink kind={INBOUND_TRUNK.name} id={trunk_id} name={trunk_name} />,
+    cell: ({trunk_id, trunk_name, sources}) => (
+      <>
+        {trunk_id === ACCOUNTS_TRUNK
+          ? "SIP accounts"
+          : trunk_id && <ObjectLink kind={INBOUND_TRUNK.name} id={trunk_id} name={trunk_name} />}
+        {sources.length > 0 && <small>From {sources.join(", ")}</small>}
+      </>
+    ),
   },
   {
     title: "Destination",

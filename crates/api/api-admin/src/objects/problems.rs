@@ -31,7 +31,7 @@ pub(super) fn refused(id: &ObjectId, refusal: Refusal) -> ApiError {
         ),
         Refusal::Conflict { .. } => (
             "numbers",
-            "remove the number from one of the trunks, or give them different allowed_numbers",
+            "remove the number from one of the trunks, or give them different allowed_addresses or allowed_numbers",
         ),
         Refusal::Invalid { field, text } => match missing_remedy(without_request(field), text) {
             Some(remedy) => (*field, remedy),

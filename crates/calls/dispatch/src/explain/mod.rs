@@ -17,7 +17,9 @@ pub use candidate::Candidate;
 pub use predicate::FailedPredicate;
 pub use text::{label, list, quoted};
 
+use predicate::Mismatch;
 use search::Search;
+use tandem_model::InboundTrunk;
 
 use crate::{Attempt, BuiltInRule, Refusal, Routed, Routing, Verdict};
 
@@ -59,8 +61,9 @@ fn cause(search: &Search<'_>) -> String {
     let routed = search.routed;
     let admitted = match routed.trunk() {
         Some(trunk) => format!(
-            "Trunk {} admits the call",
-            label(trunk.id.as_str(), &trunk.spec.name)
+            "Trunk {} admits the call{}",
+            label(trunk.id.as_str(), &trunk.spec.name),
+            choice_by_source(search, trunk),
         ),
         None => "The call needs no trunk (sip.calls_without_trunk)".to_owned(),
     };
@@ -91,6 +94,21 @@ fn cause(search: &Search<'_>) -> String {
             "{admitted}, but no dispatch rule takes it. {}",
             nearest_miss(&search.rules, "dispatch rule"),
         ),
+    }
+}
+
+/// Names the source if only that has chosen `trunk` over another one; otherwise empty.
+fn choice_by_source(search: &Search<'_>, trunk: &InboundTrunk) -> String {
+    let spec = &trunk.spec;
+    let has_peer = search.trunks.iter().any(|other| {
+        other.mismatches == [Mismatch::Source]
+            && other.subject.numbers().is_empty() == spec.numbers.is_empty()
+            && other.subject.callers().is_empty() == spec.allowed_numbers.is_empty()
+    });
+    if has_peer && !spec.allowed_addresses.is_empty() {
+        format!(" by its source {}", search.values.source())
+    } else {
+        String::new()
     }
 }
 

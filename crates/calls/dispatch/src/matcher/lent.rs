@@ -1,7 +1,7 @@
 //! Matches calls to the inbound trunks that the operator has lent to the project.
 //!
-//! Each lent trunk serves all reserved numbers, which the project's own trunks may list too. The index has room for only one
-//! trunk for each number, so the few lent trunks are kept in a list beside it.
+//! Each lent trunk serves all reserved numbers, which the project's own trunks may list too. The few lent trunks are kept in a
+//! list beside the index, which would need an entry for each of these numbers.
 
 use std::sync::Arc;
 

@@ -265,12 +265,18 @@ fn naive_trunk<'a>(
     let restricts = |trunk: &Arc<InboundTrunk>| {
         !trunk.spec.allowed_numbers.is_empty() && has(&trunk.spec.numbers, attempt.called)
     };
+    // Of equally specific trunks, only the one for the call's source counts.
+    let shape = |trunk: &InboundTrunk| {
+        [&trunk.spec.numbers, &trunk.spec.allowed_numbers].map(Vec::is_empty)
+    };
+    let lacks_source = |trunk: &InboundTrunk| {
+        !candidates.iter().any(|other| {
+            shape(other) == shape(trunk) && has_source(&other.spec.allowed_addresses, attempt)
+        })
+    };
     match best {
         Some(trunk) => Ok(Some(trunk)),
-        None if candidates
-            .iter()
-            .any(|trunk| !has_source(&trunk.spec.allowed_addresses, attempt)) =>
-        {
+        None if candidates.iter().any(|trunk| lacks_source(trunk)) => {
             Err(Refusal::SourceNotAllowed)
         }
         None if !candidates.is_empty() => Err(Refusal::CallerNotAllowed),

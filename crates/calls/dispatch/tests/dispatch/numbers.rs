@@ -314,3 +314,29 @@ fn request_uri_finds_the_rule_behind_a_challenge() {
     world.rule(&trunk, &["+1001"]);
     assert_eq!(world.read("+431", "+1999", "+1001"), "+431 +1001");
 }
+
+#[test]
+fn source_chooses_among_the_trunks_of_a_number() {
+    // The long list is indexed through a stub.
+    let many: Vec<_> = (0..70).map(|index| format!("+49301{index:02}")).collect();
+    let many: Vec<_> = many.iter().map(String::as_str).collect();
+    for called in [&[][..], &["+4930100"], &["+4930*"], &many] {
+        let mut world = World::default();
+        let mut trunks = [1, 2, 3].map(|host| {
+            Some(world.routed(from_network(&format!("192.0.2.{host}"), serving(called))))
+        });
+        for deleted in [1, 0, 2] {
+            for (host, expected) in (1..).zip(&trunks) {
+                let call = Attempt {
+                    source: [192, 0, 2, host].into(),
+                    ..attempt("+4940222", "+4930100")
+                };
+                let found = world.1.evaluate(&call).trunk;
+                assert_eq!(found.map(|trunk| &trunk.id), expected.as_ref());
+            }
+            world.run(&Command::DeleteTrunk(
+                trunks[deleted].take().expect("stored"),
+            ));
+        }
+    }
+}

@@ -1,7 +1,7 @@
 //! Finds conflicts between trunks, or between rules.
 //!
 //! A *claim* is one combination of PIN, trunk, caller and called number that an object matches. An object's *scope* is
-//! the set of its claims. Two objects conflict if they share a claim.
+//! the set of its claims. Two rules conflict if they share a claim, and two trunks if they also share a source.
 
 use std::sync::Arc;
 
@@ -65,6 +65,11 @@ impl<I: Ord + Clone> ClaimIndex<I> {
     ) {
         scope_of(before)
             .for_each_outside(scope_of(now), |claim| self.entries.remove(claim.hash, id));
+    }
+
+    /// The ids of the objects that have a claim, or one with the same hash.
+    pub(crate) fn candidates(&self, claim: Claim<'_>) -> impl Iterator<Item = &I> {
+        self.entries.get(claim.hash)
     }
 
     /// Finds the first claim of `scope` that one of `objects` has, and passes both to `report`. The claims that the

@@ -1,7 +1,7 @@
 //! Lists the calls that an inbound trunk or a dispatch rule matches, so that conflicts can be found.
 //!
 //! A *claim* is one combination of PIN, trunk, caller and called number. An object's *scope* is the set of its claims.
-//! Two trunks, or two rules, conflict if they share a claim. An *idle* trunk or rule has lost its last number, and
+//! Two rules conflict if they share a claim, and two trunks if they also share a source. An *idle* trunk or rule has lost its last number, and
 //! claims nothing.
 
 use std::convert::Infallible;

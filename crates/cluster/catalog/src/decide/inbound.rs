@@ -1,7 +1,7 @@
 //! Decides the commands for inbound trunks: each function returns the events to record, or a refusal.
 //!
 //! Each command builds the trunk's complete settings, normalizes their numbers and validates them. It then checks the
-//! trunk's *claims*: no other trunk may accept the same pair of called and calling number. An *idle* trunk has lost its
+//! trunk's *claims*: no other trunk may accept the same pair of called and calling number from the same source. An *idle* trunk has lost its
 //! last number and matches no call.
 
 use std::sync::Arc;
@@ -13,8 +13,28 @@ use crate::lent_references::check_is_own;
 use crate::list_change::{change_list, change_regions, check_list};
 use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption};
 use crate::object::stamps;
-use crate::validate::{check_auth, check_inbound, check_media, check_trunk_claims};
-use crate::{Event, InboundTrunkUpdate, ProjectCatalog, Refusal, texts};
+use crate::validate::{
+    check_auth, check_inbound, check_media, check_trunk_claims, is_chosen_by_source,
+};
+use crate::{ClusterCatalog, Envelope, Event, InboundTrunkUpdate, ProjectCatalog, Refusal, texts};
+
+/// Whether an envelope stores a trunk that only the source of a call tells from another one. Release 0.4.0 would index only
+/// one of the two.
+#[must_use]
+pub fn shares_numbers(before: &ClusterCatalog, envelope: &Envelope) -> bool {
+    let trunks = || envelope.events.iter().filter_map(Event::inbound_trunk);
+    if trunks().next().is_none() {
+        return false;
+    }
+    let mut after = before.clone();
+    after.apply(envelope);
+    trunks().any(|trunk| {
+        after
+            .project_of_id(trunk.id.as_str())
+            .and_then(|project| after.of_project(project))
+            .is_some_and(|own| is_chosen_by_source(own, trunk))
+    })
+}
 
 pub(super) fn create(
     catalog: &ProjectCatalog,

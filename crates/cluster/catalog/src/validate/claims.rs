@@ -1,15 +1,23 @@
 //! Refuses an inbound trunk or a dispatch rule that would match the same calls as another one.
 //!
 //! A *claim* is one combination of PIN, trunk, caller and called number that an inbound trunk or a dispatch rule
-//! matches. An object's *scope* is the set of its claims, and no two trunks, or two rules, may share one.
+//! matches. An object's *scope* is the set of its claims, and no two rules may share one. Two trunks may, if both list
+//! addresses and these do not overlap: the source of a call then chooses between them.
 
-use tandem_model::{DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, PhoneNumber, TrunkId};
+use std::collections::HashMap;
 
-use crate::claims::{Claim, Scope};
+use tandem_model::{
+    DispatchRuleId, DispatchRuleSpec, InboundTrunk, InboundTrunkSpec, PhoneNumber, TrunkId,
+};
+
+use crate::claims::{Claim, Scope, have_common_source};
 use crate::rule_work::{rule_work, trunk_work};
 use crate::{ProjectCatalog, Refusal};
 
-/// Refuses a trunk that accepts the same called and calling numbers as another. `own_id` is the
+/// The most trunks with one claim. A call is compared with each of them.
+const MAX_TRUNKS_OF_CLAIM: usize = 1_000;
+
+/// Refuses a trunk that accepts the same called and calling numbers from the same source as another. `own_id` is the
 /// trunk's own id, if it is stored.
 pub(crate) fn check_trunk(
     catalog: &ProjectCatalog,
@@ -21,22 +29,71 @@ pub(crate) fn check_trunk(
     catalog.check_rule_work(work)?;
     let scope = Scope::of_trunk(spec);
     check_count("trunk.numbers", "numbers x allowed_numbers", scope, work)?;
-    let conflict = catalog.trunk_conflict(scope, own_id, |claim, other| {
-        let own_id = own_id.map(TrunkId::as_str);
-        let other = (other.id.as_str(), &other.spec);
-        let mine = (own_id.unwrap_or(NEW), spec);
-        // The text names the trunk with the greater id first; a new trunk counts as the greatest.
-        let (later, earlier) = if own_id.is_some_and(|own_id| own_id < other.0) {
-            (other, mine)
-        } else {
-            (mine, other)
-        };
-        Refusal::Conflict {
-            other: other.0.to_owned(),
-            text: trunk_text(claim, later.0, earlier.0, later.1),
+    // Stored trunks never conflict, so only new claims are compared, unless the sources change too.
+    let compared = own_id
+        .and_then(|id| catalog.inbound_trunk(id))
+        .filter(|stored| stored.spec.allowed_addresses == spec.allowed_addresses)
+        .map(|stored| Scope::of_trunk(&stored.spec))
+        .unwrap_or_default();
+    // Two trunks may share thousands of claims, and their addresses are compared once.
+    let mut shares_source = HashMap::new();
+    let refusal = scope.find_outside(compared, |claim| {
+        let others = catalog
+            .trunks_claiming(claim)
+            .filter(|id| Some(*id) != own_id)
+            .filter_map(|id| catalog.inbound_trunk(id));
+        let mut count = 1;
+        for other in others {
+            let sources = &other.spec.allowed_addresses;
+            let is_rival = *shares_source
+                .entry(other.id.clone())
+                .or_insert_with(|| have_common_source(&spec.allowed_addresses, sources));
+            if is_rival && Scope::of_trunk(&other.spec).contains(claim) {
+                return Some(trunk_conflict(claim, own_id, spec, other));
+            }
+            count += 1;
         }
+        (count > MAX_TRUNKS_OF_CLAIM).then(too_many_trunks)
     });
-    conflict.map_or(Ok(()), Err)
+    refusal.map_or(Ok(()), Err)
+}
+
+/// Whether another trunk has a claim of this stored one, so that only the source of a call tells them apart.
+pub(crate) fn is_chosen_by_source(catalog: &ProjectCatalog, trunk: &InboundTrunk) -> bool {
+    Scope::of_trunk(&trunk.spec)
+        .find_outside(Scope::default(), |claim| {
+            let mut owners = catalog.trunks_claiming(claim);
+            owners.any(|id| *id != trunk.id).then_some(())
+        })
+        .is_some()
+}
+
+fn trunk_conflict(
+    claim: Claim<'_>,
+    own_id: Option<&TrunkId>,
+    spec: &InboundTrunkSpec,
+    other: &InboundTrunk,
+) -> Refusal {
+    let own_id = own_id.map(TrunkId::as_str);
+    let other = (other.id.as_str(), &other.spec);
+    let mine = (own_id.unwrap_or(NEW), spec);
+    // The text names the trunk with the greater id first; a new trunk counts as the greatest.
+    let (later, earlier) = if own_id.is_some_and(|own_id| own_id < other.0) {
+        (other, mine)
+    } else {
+        (mine, other)
+    };
+    Refusal::Conflict {
+        other: other.0.to_owned(),
+        text: trunk_text(claim, later.0, earlier.0, later.1),
+    }
+}
+
+fn too_many_trunks() -> Refusal {
+    let text = format!(
+        "{MAX_TRUNKS_OF_CLAIM} other trunks have the same numbers, which is the maximum: add the addresses to one of them"
+    );
+    Refusal::invalid("trunk.numbers", text)
 }
 
 /// Refuses a rule that matches the same calls as another.

@@ -33,7 +33,9 @@ pub(crate) use api_key::{check_api_key, check_key_expiry};
 pub use attributes::attribute_warnings;
 pub(crate) use attributes::check as check_attributes;
 pub(crate) use auth::check as check_auth;
-pub(crate) use claims::{check_rule as check_rule_claims, check_trunk as check_trunk_claims};
+pub(crate) use claims::{
+    check_rule as check_rule_claims, check_trunk as check_trunk_claims, is_chosen_by_source,
+};
 pub(crate) use dial_through::check as check_dial_through;
 pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;

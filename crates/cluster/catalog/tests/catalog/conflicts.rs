@@ -1,7 +1,11 @@
 //! Conflicts between trunks and between rules.
 
-use tandem_catalog::{Command, DispatchRuleUpdate, InboundTrunkUpdate, ListChange, Refusal};
-use tandem_model::{RuleKind, TrunkId};
+use std::sync::Arc;
+
+use tandem_catalog::{
+    Command, DispatchRuleUpdate, Draft, InboundTrunkUpdate, ListChange, Object, Refusal,
+};
+use tandem_model::{InboundTrunk, InboundTrunkSpec, RuleKind, Stamps, TrunkId};
 
 use crate::support::{self, Harness, inbound, numbers, outbound, pin, rule};
 
@@ -78,15 +82,78 @@ fn trunks_conflict_on_called_and_calling_number() {
 }
 
 #[test]
-fn sources_and_credentials_do_not_prevent_conflicts() {
+fn credentials_do_not_prevent_conflicts() {
     let mut harness = Harness::default();
     harness.inbound(inbound(&["+1"], &[]));
     let mut spec = inbound(&["+1"], &[]);
-    spec.allowed_addresses = support::addresses(&["198.51.100.1"]);
     spec.auth = support::auth("bob", Some("x"));
     harness.refuses(&Command::CreateInboundTrunk(Box::new(spec)));
     harness.outbound(outbound(&["+1"]));
     harness.outbound(outbound(&["+1"]));
+}
+
+fn from(sources: &[&str], called: &[&str]) -> InboundTrunkSpec {
+    InboundTrunkSpec {
+        allowed_addresses: support::addresses(sources),
+        auth: support::auth("bob", Some("x")),
+        ..inbound(called, &[])
+    }
+}
+
+#[test]
+fn trunks_share_numbers_if_their_sources_do_not_overlap() {
+    let cases: [(&[&str], &[&str], bool); 8] = [
+        (&["192.0.2.1"], &["192.0.2.2"], true),
+        (&["10.0.0.0/9", "11.0.0.1"], &["10.128.0.0/9"], true),
+        (&["0.0.0.0/0"], &["2001:db8::/32"], true),
+        (&["192.0.2.1"], &[], false),
+        (&["192.0.2.1"], &["192.0.2.1"], false),
+        (&["10.0.0.0/8", "10.0.0.1"], &["9.0.0.1", "10.9.0.1"], false),
+        (&["192.0.2.1"], &["::ffff:192.0.2.1"], false),
+        (&["192.0.2.1"], &["::/0"], false),
+    ];
+    for (one, other, is_accepted) in cases {
+        for (called, [first, second]) in [(&["+1"][..], [one, other]), (&[], [other, one])] {
+            let mut harness = Harness::default();
+            harness.inbound(from(first, called));
+            let second = Command::CreateInboundTrunk(Box::new(from(second, called)));
+            assert_eq!(
+                harness.submit(&second).is_ok(),
+                is_accepted,
+                "{one:?} {other:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn new_sources_are_checked_for_all_numbers() {
+    let mut harness = Harness::default();
+    let one = harness.inbound(from(&["192.0.2.1"], &["+1"]));
+    let two = harness.inbound(from(&["192.0.2.2"], &["+1"]));
+    for sources in [&["192.0.2.0/24"][..], &[]] {
+        harness.refuses(&Command::ReplaceInboundTrunk(
+            two.clone(),
+            Box::new(from(sources, &["+1"])),
+        ));
+    }
+
+    let draft = |sources: [&str; 2]| {
+        let put = [&one, &two].into_iter().zip(sources).map(|(id, source)| {
+            Object::InboundTrunk(Arc::new(InboundTrunk {
+                id: id.clone(),
+                stamps: Stamps::default(),
+                spec: from(&[source], &["+1"]),
+            }))
+        });
+        Command::Apply(Box::new(Draft {
+            put: put.collect(),
+            ..Draft::default()
+        }))
+    };
+    harness.refuses(&draft(["192.0.2.3", "192.0.2.3"]));
+    harness.refuses(&draft(["192.0.2.2", "192.0.2.2"]));
+    assert_eq!(harness.accepts(&draft(["192.0.2.2", "192.0.2.1"])).len(), 2);
 }
 
 #[test]

@@ -11,7 +11,7 @@
 //! ```
 //!
 //! The keys of the type `Attribute` are beginnings of `name=value`, for settings that are stored as attributes. TwiML that
-//! redirects to a rule counts as the value `rule:`.
+//! redirects to a rule counts as the value `rule:`. The type `Meaning` has states that only the catalog shows, and no field.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;
@@ -101,6 +101,11 @@ impl Ledger {
             }
         }
         Ok(())
+    }
+
+    /// Checks that `reader` knows a key of the type `Meaning`. The error has its name.
+    pub(super) fn check_meaning(&self, key: &str, reader: SchemaLevel) -> Result<(), &'static str> {
+        self.known("Meaning", key, reader).map(drop)
     }
 
     fn check_attribute(&self, pair: &MapEntry, reader: SchemaLevel) -> Result<(), &'static str> {

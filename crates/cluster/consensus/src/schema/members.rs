@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::joining::Joining;
+use tandem_catalog::{ClusterCatalog, Envelope, shares_numbers};
 use tokio::sync::watch;
 
 use super::{LEDGER, SchemaLevel};
@@ -95,6 +96,23 @@ impl MemberLevels {
                 .map_err(|field| NotApplied::UpgradeNeeded { node, field }),
             Some(_) | None => Ok(()),
         }
+    }
+
+    /// Fails if one of the members would route calls differently after an envelope that it can read.
+    pub(crate) fn check_meaning(
+        &self,
+        members: impl Iterator<Item = NodeId>,
+        before: &ClusterCatalog,
+        envelope: &Envelope,
+    ) -> Result<(), NotApplied> {
+        let levels = members.map(|node| (self.of(node, before.joining()), node));
+        if let Some((level, node)) = levels.min()
+            && let Err(field) = LEDGER.check_meaning("shared-numbers", level)
+            && shares_numbers(before, envelope)
+        {
+            return Err(NotApplied::UpgradeNeeded { node, field });
+        }
+        Ok(())
     }
 
     /// Writes the file after each change, until it is aborted.
