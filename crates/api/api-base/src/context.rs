@@ -1,8 +1,8 @@
 //! Request metadata, the same over HTTP and gRPC.
 
 use std::net::IpAddr;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use percent_encoding::percent_decode_str;
@@ -32,7 +32,7 @@ const IF_MATCH: &str = "if-match";
 const WAIT: &str = "tandem-wait-revision";
 pub(crate) const COMMENT: &str = "tandem-comment";
 const KEY: &str = "idempotency-key";
-/// The header by which the operator acts in another project.
+/// The header by which the operator, or a key for all projects, acts in another project.
 pub const PROJECT: &str = "tandem-project";
 
 /// Request metadata.
@@ -51,6 +51,8 @@ pub struct Context {
     pub event_id: Option<EventId>,
     /// Whether the ID comes from the client's idempotency key, so that the request may be a repeat.
     pub has_idempotency_key: bool,
+    /// A hash of the body of a write with an idempotency key, at the node that serves it. Clones share it.
+    pub digest: Arc<OnceLock<String>>,
     /// When the client stops waiting.
     pub deadline: Option<Instant>,
     /// Whether another node has forwarded the request. Then it is not forwarded again.
@@ -167,6 +169,7 @@ impl Context {
             wait_revision: revision(WAIT, header(WAIT))?,
             event_id: Some(event_id),
             has_idempotency_key: !key.is_empty(),
+            digest: Arc::default(),
             deadline: None,
             is_forwarded: false,
             has_no_host: false,

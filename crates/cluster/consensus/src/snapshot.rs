@@ -18,9 +18,18 @@ use crate::generated::raft as wire;
 use crate::store::record_file::{Reader, Writer, corrupt};
 use crate::store::{entry, sync_dir};
 use crate::types::{LogId, SnapshotMeta, StoredMembership};
+use crate::unchanged::UnchangedRequest;
 
 /// The extension of a snapshot that is still being received.
 const PARTIAL: &str = "part";
+
+/// The requests whose repeats a node recognises, each list oldest first.
+#[derive(Clone, Default)]
+pub(crate) struct KnownRequests {
+    /// The last one belongs to the revision of the snapshot.
+    pub(crate) event_ids: Vec<String>,
+    pub(crate) unchanged: Vec<UnchangedRequest>,
+}
 
 /// A snapshot file. Clones refer to the same file.
 #[derive(Clone, Debug)]
@@ -101,10 +110,10 @@ impl SnapshotDir {
         &self,
         meta: &SnapshotMeta,
         catalog: &ClusterCatalog,
-        event_ids: Vec<String>,
+        requests: KnownRequests,
     ) -> io::Result<SnapshotFile> {
         let next = self.next_path();
-        write_catalog(&next, &head_to_wire(meta, catalog, event_ids), catalog)?;
+        write_catalog(&next, &head_to_wire(meta, catalog, requests), catalog)?;
         self.adopt(&next)
     }
 
@@ -195,6 +204,8 @@ pub(crate) struct Content {
     pub(crate) catalog: ClusterCatalog,
     /// The ids of the newest envelopes, oldest first.
     pub(crate) event_ids: Vec<EventId>,
+    /// Oldest first.
+    pub(crate) unchanged: Vec<UnchangedRequest>,
 }
 
 impl SnapshotFile {
@@ -250,6 +261,11 @@ impl SnapshotFile {
             catalog,
             event_ids: event_ids
                 .map_err(|_| corrupt("an event id in the snapshot is malformed"))?,
+            unchanged: head
+                .unchanged_requests
+                .iter()
+                .map(UnchangedRequest::from_wire)
+                .collect::<io::Result<_>>()?,
         })
     }
 }
@@ -262,7 +278,7 @@ pub(crate) fn write_base(
 ) -> io::Result<()> {
     let head = wire::SnapshotHead {
         base: Some(base),
-        ..head_to_wire(&SnapshotMeta::default(), catalog, Vec::new())
+        ..head_to_wire(&SnapshotMeta::default(), catalog, KnownRequests::default())
     };
     write_catalog(path, &head, catalog)
 }
@@ -365,7 +381,7 @@ fn objects(cluster: &ClusterCatalog, catalog: &ProjectCatalog) -> impl Iterator<
 fn head_to_wire(
     meta: &SnapshotMeta,
     catalog: &ClusterCatalog,
-    event_ids: Vec<String>,
+    requests: KnownRequests,
 ) -> wire::SnapshotHead {
     let membership = &meta.last_membership;
     wire::SnapshotHead {
@@ -380,7 +396,12 @@ fn head_to_wire(
             .iter()
             .map(|(key, length)| wire::DeltaChain { key, length })
             .collect(),
-        event_ids,
+        event_ids: requests.event_ids,
+        unchanged_requests: requests
+            .unchanged
+            .iter()
+            .map(UnchangedRequest::to_wire)
+            .collect(),
         base: None,
     }
 }
@@ -439,7 +460,7 @@ mod tests {
                 ..SnapshotMeta::default()
             };
             snapshots
-                .write(&meta, &ClusterCatalog::default(), Vec::new())
+                .write(&meta, &ClusterCatalog::default(), KnownRequests::default())
                 .expect("written");
         }
         assert_eq!(snapshots.verify().expect("whole").0, Some(log_id(1, 9)));
@@ -464,7 +485,7 @@ mod tests {
         };
 
         let file = snapshots
-            .write(&meta, &catalog, Vec::new())
+            .write(&meta, &catalog, KnownRequests::default())
             .expect("written");
 
         let restored = file.read().expect("read").catalog;

@@ -20,12 +20,13 @@ use tandem_tasks::lock;
 use tokio::sync::watch;
 
 use crate::recent::{Envelopes, EventIds};
-use crate::snapshot::{Content, SnapshotDir, SnapshotFile};
+use crate::snapshot::{Content, KnownRequests, SnapshotDir, SnapshotFile};
 use crate::snapshot_schedule::{ReplayCost, SnapshotSchedule};
 use crate::store::{DiskSpace, Journal, SimulatedDisk, Watermark, blocking};
 use crate::types::{
     Applied, Entry, Group, LogId, RaftId, Record, SnapshotMeta, StoredMembership, TypeConfig,
 };
+use crate::unchanged::{UnchangedRequest, UnchangedRequests};
 
 /// openraft with the types and the state machine of this crate.
 pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
@@ -73,6 +74,7 @@ pub(crate) struct Published {
 struct Recent {
     event_ids: EventIds,
     envelopes: Envelopes,
+    unchanged: UnchangedRequests,
 }
 
 impl Published {
@@ -110,6 +112,19 @@ impl Published {
     /// The revision of a recorded event, if it is among the newest.
     pub(crate) fn recorded(&self, event_id: &EventId) -> Option<Revision> {
         self.recent().event_ids.revision(event_id)
+    }
+
+    /// The request with this id, if it has changed nothing and is among the newest.
+    pub(crate) fn unchanged(&self, event_id: &EventId) -> Option<UnchangedRequest> {
+        self.recent().unchanged.get(event_id).cloned()
+    }
+
+    fn known_requests(&self) -> KnownRequests {
+        let recent = self.recent();
+        KnownRequests {
+            event_ids: recent.event_ids.to_wire(),
+            unchanged: recent.unchanged.iter().cloned().collect(),
+        }
     }
 
     /// At most `limit` envelopes from a revision on; `None` if the first is no longer in memory.
@@ -265,18 +280,35 @@ impl StateMachine {
         let catalog = Arc::new(self.catalog.clone());
         self.published.catalog.store(Arc::clone(&catalog));
         let cut = catalog.compaction().cut;
-        let is_due = self.schedule.is_due(
-            catalog.default_project().object_count(),
-            self.snapshots.dir.bytes(),
-        );
         // A snapshot from before a cut may have objects that the cut drops.
-        if is_due || cut != *self.published.cut.borrow() {
+        if self.is_snapshot_due() || cut != *self.published.cut.borrow() {
             self.published.want_snapshot(self.applied);
         }
         self.published
             .cut
             .send_if_modified(|known| std::mem::replace(known, cut) != cut);
         catalog
+    }
+
+    fn is_snapshot_due(&self) -> bool {
+        self.schedule.is_due(
+            self.catalog.default_project().object_count(),
+            self.snapshots.dir.bytes(),
+        )
+    }
+
+    fn remember_unchanged(&mut self, request: &UnchangedRequest) {
+        self.published.recent().unchanged.push(request.clone());
+        // Only a snapshot lets the log drop these entries.
+        self.schedule.count(ReplayCost {
+            envelopes: 1,
+            stored_bytes: 0,
+            whole_bytes: 0,
+            index_updates: 0,
+        });
+        if self.is_snapshot_due() {
+            self.published.want_snapshot(self.applied);
+        }
     }
 
     /// Marks the entry as applied and stores its membership, if any. Returns its envelopes for the caller to apply.
@@ -289,7 +321,13 @@ impl StateMachine {
                 self.membership = StoredMembership::new(Some(id), membership);
                 None
             }
-            EntryPayload::Normal(group) => Some(group),
+            EntryPayload::Normal(group) => match group.unchanged() {
+                Some(request) => {
+                    self.remember_unchanged(request);
+                    None
+                }
+                None => Some(group),
+            },
         }
     }
 }
@@ -353,7 +391,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                 last_membership: self.membership.clone(),
             },
             catalog: self.catalog.clone(),
-            event_ids: self.published.recent().event_ids.to_wire(),
+            requests: self.published.known_requests(),
             snapshots: self.snapshots.clone(),
             journal: Arc::clone(&self.journal),
         }
@@ -371,6 +409,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             meta: stored,
             catalog,
             event_ids,
+            unchanged,
         } = content;
         if stored != *meta {
             let text = format!("the snapshot is of {stored}, not of {meta}");
@@ -385,6 +424,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         let revision = self.catalog.revision();
         self.schedule.reset();
         self.published.recent().event_ids = EventIds::restored(revision, event_ids);
+        self.published.recent().unchanged = unchanged.into_iter().collect();
         let catalog = self.publish();
         self.published.revision.send_replace(revision);
         if self.published.live.load(Ordering::Acquire) {
@@ -406,7 +446,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
 pub(crate) struct Builder {
     meta: SnapshotMeta,
     catalog: ClusterCatalog,
-    event_ids: Vec<String>,
+    requests: KnownRequests,
     snapshots: Snapshots,
     journal: Arc<Journal>,
 }
@@ -419,12 +459,12 @@ impl RaftSnapshotBuilder<TypeConfig> for Builder {
     ) -> io::Result<openraft::alias::SnapshotOf<TypeConfig, SnapshotFile>> {
         let meta = self.meta.clone();
         let catalog = self.catalog.clone();
-        let event_ids = std::mem::take(&mut self.event_ids);
+        let requests = std::mem::take(&mut self.requests);
         let journal = Arc::clone(&self.journal);
         let written = move |dir: &SnapshotDir| {
             // Raft purges the log after a snapshot, so that the journal must be durable before.
             journal.sync()?;
-            dir.write(&meta, &catalog, event_ids.clone())
+            dir.write(&meta, &catalog, requests.clone())
         };
         let snapshot = self.snapshots.write(written).await?;
         Ok(Snapshot {

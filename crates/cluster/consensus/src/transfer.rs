@@ -235,11 +235,14 @@ mod tests {
     async fn transfer_continues_after_restart() {
         let dir = tempdir().expect("a directory");
         let open = |name| SnapshotDir::open(dir.path().join(name)).expect("a directory");
-        let event_ids = vec!["x".repeat(3 * CHUNK_BYTES as usize)];
+        let requests = crate::snapshot::KnownRequests {
+            event_ids: vec!["x".repeat(3 * CHUNK_BYTES as usize)],
+            unchanged: Vec::new(),
+        };
         let file = open("sender").write(
             &SnapshotMeta::default(),
             &ClusterCatalog::default(),
-            event_ids,
+            requests,
         );
         let file = file.expect("written");
 

@@ -58,6 +58,35 @@ fn deleted_account() {
 }
 
 #[test]
+fn requests_that_changed_nothing() {
+    let user = User::new();
+    user.run("project create acme");
+    let trunk = user.run_json("trunk in create --name first --numbers +4930111");
+    let requests = [
+        (
+            "UpdateProject",
+            json!({"id": "acme", "settings": {"state": "active"}}),
+        ),
+        (
+            "Apply",
+            json!({"draft": {"objects": [{"inbound_trunk": trunk}]}}),
+        ),
+    ]
+    .map(|(method, body)| (format!("{ADMIN}/{method}"), body));
+    for (path, body) in &requests {
+        succeeded(&user, path, body);
+    }
+    user.run("project suspend acme");
+    user.run("trunk in update first --name later");
+
+    for (path, body) in &requests {
+        succeeded(&user, path, body);
+    }
+    assert!(user.run("project list").contains("suspended"));
+    user.run("trunk in get later");
+}
+
+#[test]
 fn renamed_account() {
     let user = User::new();
     let path = format!("{ADMIN}/UpdateSIPAccount");

@@ -45,7 +45,7 @@ impl Commands {
             .event_id
             .as_ref()
             .filter(|_| matches!(error, JournalError::Compacted { .. }))
-            .and_then(|id| self.plane.recorded_at(id))
+            .and_then(|id| self.plane.recorded_at(id).or(self.plane.unchanged_at(id)))
             .map_or_else(
                 || error.into(),
                 |revision| ExecuteError::ReceiptDropped(revision).into(),

@@ -17,7 +17,7 @@ samples! { s,
         caller, origin, comment, expected_revision, event_id, has_idempotency_key, is_forwarded: true,
         // These are about the node that has the client's connection, and about its own attempts.
         wait_revision: None, deadline: None, max_page_len: None, has_no_host: false, is_trial: false,
-        is_decided: Arc::default(), missing_nodes: Default::default(), warnings: Default::default(),
+        is_decided: Arc::default(), digest: Arc::default(), missing_nodes: Default::default(), warnings: Default::default(),
     }
     struct Reply { encoding, body, revision, warnings }
     struct ApiError {

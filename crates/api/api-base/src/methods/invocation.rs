@@ -2,14 +2,16 @@
 
 use std::borrow::Cow;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use prost::Message;
+use ring::digest::{SHA256, digest};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::json;
-use super::method::Method;
+use super::method::{Method, ServedBy};
 use super::route::RequestLine;
 use crate::call_scope::{CallScope, Target};
 use crate::context::Context;
@@ -76,10 +78,21 @@ impl<'a> Invocation<'a> {
     where
         T: Message + Default + DeserializeOwned,
     {
-        self.request
-            .encoding
-            .clone()?
-            .read(self.request.body.clone(), self.method.amend_json)
+        let encoding = self.request.encoding.clone()?;
+        let message: T = encoding.read(self.request.body.clone(), self.method.amend_json)?;
+        // Encoded again, because a client's library may write the entries of a map in another order each time.
+        self.note_content(|| message.encode_to_vec());
+        Ok(message)
+    }
+
+    /// Sets [`Context::digest`] for a write with an idempotency key.
+    pub(super) fn note_content(self, content: impl FnOnce() -> Vec<u8>) {
+        let context = self.context();
+        if context.has_idempotency_key && self.method.served_by == ServedBy::Leader {
+            context
+                .digest
+                .get_or_init(|| BASE64_STANDARD.encode(digest(&SHA256, &content())));
+        }
     }
 
     /// Encodes an answer of Twirp or gRPC in the encoding of its request.

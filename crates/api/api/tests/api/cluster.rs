@@ -298,6 +298,60 @@ async fn idempotency_across_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn unchanged_request_is_known_to_the_next_leader() {
+    const UPDATE: &str = "livekit.SIP/UpdateSIPInboundTrunk";
+    let mut nodes = Nodes::start(3).await;
+    let key = ("Idempotency-Key", "a key");
+    let servers = &nodes.at(nodes.follower()).servers;
+    let created = servers.sip("CreateSIPInboundTrunk", &trunk(1)).await;
+    let rename =
+        |name: &Value| json!({"sip_trunk_id": created["sip_trunk_id"], "update": {"name": name}});
+    let unchanged = rename(&created["name"]);
+    let first = servers.post_with(UPDATE, key, &unchanged).await;
+    assert_eq!(first.header("tandem-revision"), "1", "{}", first.text());
+    servers
+        .sip("UpdateSIPInboundTrunk", &rename(&json!("later")))
+        .await;
+
+    let leader = nodes.leader().expect("a leader");
+    nodes.stop(leader).await;
+    let servers = &nodes.at(nodes.follower()).servers;
+    let again = servers.post_with(UPDATE, key, &unchanged).await;
+    assert_eq!(
+        (again.json(), again.header("tandem-revision")),
+        (created.clone(), "1")
+    );
+    let other = servers
+        .post_with(UPDATE, key, &rename(&json!("other")))
+        .await;
+    assert_eq!(other.json()["meta"]["reason"], "idempotency-key-used");
+    assert_eq!(servers.plane.revision().0, 2);
+    nodes.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn trunks_share_a_number_once_all_nodes_can_choose() {
+    let nodes = Nodes::start(2).await;
+    let leader = &nodes.at(nodes.leader().expect("a leader")).servers;
+    leader
+        .plane
+        .set_schema_level(nodes.follower(), SchemaLevel::OLDEST_PEER);
+    let from =
+        |address| json!({"trunk": {"numbers": ["+4930111"], "allowed_addresses": [address]}});
+    leader
+        .sip("CreateSIPInboundTrunk", &from("192.0.2.1"))
+        .await;
+
+    let early = leader.post(CREATE, from("192.0.2.2").to_string()).await;
+    assert_eq!(early.json()["meta"]["reason"], "upgrade-needed");
+    nodes.report_releases();
+    leader
+        .sip("CreateSIPInboundTrunk", &from("192.0.2.2"))
+        .await;
+    nodes.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn repeated_write_needs_no_leader() {
     let mut nodes = Nodes::start(2).await;
     let follower = nodes.follower();

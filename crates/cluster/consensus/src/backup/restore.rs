@@ -18,7 +18,7 @@ use super::{BackupError, PART_BYTES, PART_ENVELOPES, Summary, verify};
 use crate::history::Index;
 use crate::member::Member;
 use crate::recent::EventIds;
-use crate::snapshot::{SnapshotDir, SnapshotFile};
+use crate::snapshot::{KnownRequests, SnapshotDir, SnapshotFile};
 use crate::store::{Identity, Journal, Log, Watermark, remove_path, sync_dir};
 use crate::types::{
     DiskId, LogId, Membership, NodeId, RaftId, Record, SnapshotMeta, StoredMembership, Vote, log_id,
@@ -191,7 +191,11 @@ pub(crate) async fn populate_dir(
         ),
     };
     let snapshots = SnapshotDir::open(dir.join("snapshot"))?;
-    snapshots.write(&meta, &catalog, event_ids.to_wire())?;
+    let requests = KnownRequests {
+        event_ids: event_ids.to_wire(),
+        unchanged: Vec::new(),
+    };
+    snapshots.write(&meta, &catalog, requests)?;
     create_purged_log(dir, voter, last).await?;
     Identity::write(dir, voter, cluster)?;
     Ok(summary)

@@ -10,6 +10,7 @@ use prost::Message;
 use crate::generated::raft as wire;
 use crate::member::{Member, Roles};
 use crate::types::{DiskId, Entry, Group, LogId, Membership, RaftId, Record, Vote, log_id};
+use crate::unchanged::UnchangedRequest;
 
 pub(crate) fn encode_entry(entry: &Entry) -> Vec<u8> {
     entry_to_wire(entry).encode_to_vec()
@@ -29,7 +30,10 @@ pub(crate) fn decode_entry_id(bytes: Bytes) -> io::Result<LogId> {
 pub(crate) fn entry_to_wire(entry: &Entry) -> wire::Entry {
     use wire::entry::{Blank, Envelopes, Payload};
     let payload = match &entry.payload {
-        EntryPayload::Blank => Payload::Blank(Blank {}),
+        EntryPayload::Blank => Payload::Blank(Blank::default()),
+        EntryPayload::Normal(group) if group.unchanged().is_some() => Payload::Blank(Blank {
+            unchanged_request: group.unchanged().map(UnchangedRequest::to_wire),
+        }),
         EntryPayload::Normal(group) => match group.records() {
             [record] => Payload::Envelope(record.bytes.clone()),
             records => {
@@ -52,7 +56,12 @@ pub(crate) fn entry_from_wire(entry: wire::Entry) -> io::Result<Entry> {
         .payload
         .ok_or_else(|| corrupt("an entry without payload"))?
     {
-        Payload::Blank(_) => EntryPayload::Blank,
+        Payload::Blank(blank) => match &blank.unchanged_request {
+            Some(request) => {
+                EntryPayload::Normal(Group::from_unchanged(UnchangedRequest::from_wire(request)?))
+            }
+            None => EntryPayload::Blank,
+        },
         Payload::Envelope(bytes) => EntryPayload::Normal(group(&[bytes])?),
         Payload::Envelopes(envelopes) => EntryPayload::Normal(group(&envelopes.envelopes)?),
         Payload::Membership(membership) => {

@@ -49,8 +49,12 @@ impl ControlPlane {
         // The catalog is read first. In the other order, the event could be applied between the two reads, and the
         // repeat would get a catalog that already contains it.
         let latest = self.catalog();
-        match event_id.and_then(|id| self.consensus().recorded_at(id)) {
-            Some(revision) => self.catalog_at(Revision(revision.0 - 1)).await,
+        let base = event_id.and_then(|id| match self.recorded_at(id) {
+            Some(revision) => Some(Revision(revision.0 - 1)),
+            None => self.unchanged_at(id),
+        });
+        match base {
+            Some(revision) => self.catalog_at(revision).await,
             None => Ok(latest),
         }
     }
