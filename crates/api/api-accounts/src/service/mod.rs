@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
 use tandem_api_base::blocking::on_blocking_thread;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::from_wire::account::wrong;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
-use tandem_catalog::{Command, Event, texts};
+use tandem_catalog::{Command, Event, ObjectId, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_model::Account;
 use tandem_registrar_io::phones::PhoneRegistry;
@@ -175,7 +175,7 @@ impl AccountService {
             .ok_or_else(no_account)
     }
 
-    /// Executes a command, and answers with the recorded account or else with `stored`.
+    /// Executes a command, and answers with the account that it creates, or with the new state of `stored`.
     pub async fn write_account(
         &self,
         context: &Context,
@@ -183,8 +183,14 @@ impl AccountService {
         stored: Option<Arc<Account>>,
     ) -> Outcome<wire::SipAccountInfo> {
         let receipt = self.commands.execute(context, command).await?;
-        let account =
-            recorded_or_stored(&receipt, Event::account, stored).ok_or_else(no_account)?;
+        let account = match stored {
+            Some(stored) => {
+                let id = ObjectId::Account(stored.id.clone());
+                let updated = self.commands.updated(context, &receipt, id, Event::account);
+                updated.await?.unwrap_or(stored)
+            }
+            None => created(&receipt, Event::account).ok_or_else(no_account)?,
+        };
         Ok(Answer::at(
             receipt.revision,
             self.secrets.writer_for(context).account(&account),

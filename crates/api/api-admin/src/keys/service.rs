@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use tandem_api_base::auth::Caller;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::keys::{KeyRing, LimitsByKey};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
@@ -132,8 +132,14 @@ impl KeyService {
 
     /// The key that a command has recorded, or the one with this id if the command has changed nothing.
     fn key_after(&self, receipt: &Receipt, id: Option<&ApiKeyId>) -> Result<Arc<ApiKey>, ApiError> {
-        let stored = id.and_then(|id| self.plane.stored_keys().get(id.as_str()));
-        recorded_or_stored(receipt, key_of, stored)
+        receipt
+            .envelope
+            .events
+            .iter()
+            .filter_map(key_of)
+            .rfind(|key| id.is_none_or(|id| key.id == *id))
+            .cloned()
+            .or_else(|| self.plane.stored_keys().get(id?.as_str()))
             .ok_or_else(|| ApiError::new(Code::Internal, "the command has recorded no API key"))
     }
 

@@ -10,13 +10,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_api_calls::CallService;
-use tandem_catalog::{Command, Event, texts};
+use tandem_catalog::{Command, Event, ObjectId, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::parts::Part;
 use tandem_dispatch::placement::{GatewayState, Placed, Step};
@@ -61,9 +61,15 @@ impl RegionService {
         };
         let command = Command::SetCountryRoute(destination, Box::new(spec));
         let receipt = self.commands.execute(context, command).await?;
-        // Setting the same route again records no event, so the response then shows the stored route.
-        let stored = self.plane.catalog().country_route(destination).cloned();
-        let route = recorded_or_stored(&receipt, Event::country_route, stored)
+        let route = self
+            .commands
+            .updated(
+                context,
+                &receipt,
+                ObjectId::CountryRoute(destination),
+                Event::country_route,
+            )
+            .await?
             .ok_or_else(|| ApiError::new(Code::NotFound, texts::ROUTE_NOT_FOUND))?;
         Ok(Answer::at(receipt.revision, country_route(&route)))
     }

@@ -7,12 +7,12 @@ pub(crate) mod to_wire;
 use std::sync::Arc;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::context::Context;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_api_calls::{CallService, DryRun, attempts_to_wire};
-use tandem_catalog::{Command, Event, ProjectCatalog, texts};
+use tandem_catalog::{Command, Event, ObjectId, ProjectCatalog, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_model::RouteSet;
 use tandem_wire::admin as wire;
@@ -43,7 +43,7 @@ impl RouteSetService {
         let spec = from_wire::requested("route_set", request.route_set, "")?;
         let command = Command::CreateRouteSet(Box::new(spec));
         let receipt = self.commands.execute(context, command).await?;
-        let set = recorded_or_stored(&receipt, Event::route_set, None).ok_or_else(not_found)?;
+        let set = created(&receipt, Event::route_set).ok_or_else(not_found)?;
         Ok(Answer::at(receipt.revision, to_wire::route_set(&set)))
     }
 
@@ -57,9 +57,11 @@ impl RouteSetService {
         let spec = from_wire::requested("replace", request.replace, id.as_str())?;
         let command = Command::ReplaceRouteSet(id.clone(), Box::new(spec));
         let receipt = self.commands.execute(context, command).await?;
-        // Equal settings record no event, so the response then shows the stored set.
-        let stored = self.plane.catalog().route_set(&id).cloned();
-        let set = recorded_or_stored(&receipt, Event::route_set, stored).ok_or_else(not_found)?;
+        let set = self
+            .commands
+            .updated(context, &receipt, ObjectId::RouteSet(id), Event::route_set)
+            .await?
+            .ok_or_else(not_found)?;
         Ok(Answer::at(receipt.revision, to_wire::route_set(&set)))
     }
 

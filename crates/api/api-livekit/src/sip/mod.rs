@@ -7,7 +7,7 @@
 mod list;
 
 use tandem_api_base::auth::Grant;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::egress_secrets::with_stored_secrets;
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
@@ -15,9 +15,10 @@ use tandem_api_base::messages::url_tokens;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::{
-    Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate, texts,
+    Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange, ObjectId,
+    OutboundTrunkUpdate, texts,
 };
-use tandem_control_plane::{ControlPlane, Receipt, Vault};
+use tandem_control_plane::{ControlPlane, Vault};
 use tandem_model::{DispatchRule, DispatchRuleId, PhoneNumber, Region, RuleDirection, TrunkId};
 use tandem_settings::{OwnFields as _, read_priority, read_residency};
 use tandem_wire::livekit as wire;
@@ -43,47 +44,6 @@ impl SipService {
         }
     }
 
-    fn inbound_answer(
-        &self,
-        receipt: &Receipt,
-        id: Option<&TrunkId>,
-    ) -> Outcome<wire::SipInboundTrunkInfo> {
-        let stored = id.and_then(|id| self.plane.catalog().inbound_trunk(id).cloned());
-        let trunk =
-            recorded_or_stored(receipt, Event::inbound_trunk, stored).ok_or_else(no_trunk)?;
-        Ok(Answer::at(
-            receipt.revision,
-            self.secrets.writer().inbound_trunk(&trunk),
-        ))
-    }
-
-    fn outbound_answer(
-        &self,
-        receipt: &Receipt,
-        id: Option<&TrunkId>,
-    ) -> Outcome<wire::SipOutboundTrunkInfo> {
-        let stored = id.and_then(|id| self.plane.catalog().outbound_trunk(id).cloned());
-        let trunk =
-            recorded_or_stored(receipt, Event::outbound_trunk, stored).ok_or_else(no_trunk)?;
-        Ok(Answer::at(
-            receipt.revision,
-            self.secrets.writer().outbound_trunk(&trunk),
-        ))
-    }
-
-    fn rule_answer(
-        &self,
-        receipt: &Receipt,
-        id: Option<&DispatchRuleId>,
-    ) -> Outcome<wire::SipDispatchRuleInfo> {
-        let stored = id.and_then(|id| self.plane.catalog().dispatch_rule(id).cloned());
-        let rule = recorded_or_stored(receipt, Event::dispatch_rule, stored).ok_or_else(no_rule)?;
-        Ok(Answer::at(
-            receipt.revision,
-            self.secrets.writer().rule_with_priority(&rule),
-        ))
-    }
-
     pub(crate) async fn create_sip_inbound_trunk(
         &self,
         context: &Context,
@@ -101,7 +61,11 @@ impl SipService {
             .commands
             .execute(context, Command::CreateInboundTrunk(Box::new(spec)))
             .await?;
-        self.inbound_answer(&receipt, None)
+        let trunk = created(&receipt, Event::inbound_trunk).ok_or_else(no_trunk)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().inbound_trunk(&trunk),
+        ))
     }
 
     pub(crate) async fn create_sip_outbound_trunk(
@@ -121,7 +85,11 @@ impl SipService {
             .commands
             .execute(context, Command::CreateOutboundTrunk(Box::new(spec)))
             .await?;
-        self.outbound_answer(&receipt, None)
+        let trunk = created(&receipt, Event::outbound_trunk).ok_or_else(no_trunk)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().outbound_trunk(&trunk),
+        ))
     }
 
     pub(crate) async fn update_sip_inbound_trunk(
@@ -156,7 +124,20 @@ impl SipService {
             ),
         };
         let receipt = self.commands.execute(context, command).await?;
-        self.inbound_answer(&receipt, Some(&id))
+        let trunk = self
+            .commands
+            .updated(
+                context,
+                &receipt,
+                ObjectId::InboundTrunk(id),
+                Event::inbound_trunk,
+            )
+            .await?
+            .ok_or_else(no_trunk)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().inbound_trunk(&trunk),
+        ))
     }
 
     pub(crate) async fn update_sip_outbound_trunk(
@@ -190,7 +171,20 @@ impl SipService {
             ),
         };
         let receipt = self.commands.execute(context, command).await?;
-        self.outbound_answer(&receipt, Some(&id))
+        let trunk = self
+            .commands
+            .updated(
+                context,
+                &receipt,
+                ObjectId::OutboundTrunk(id),
+                Event::outbound_trunk,
+            )
+            .await?
+            .ok_or_else(no_trunk)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().outbound_trunk(&trunk),
+        ))
     }
 
     pub(crate) async fn get_sip_inbound_trunk(
@@ -333,7 +327,11 @@ impl SipService {
             .commands
             .execute(context, Command::CreateDispatchRule(Box::new(spec)))
             .await?;
-        self.rule_answer(&receipt, None)
+        let rule = created(&receipt, Event::dispatch_rule).ok_or_else(no_rule)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().rule_with_priority(&rule),
+        ))
     }
 
     /// `UpdateSIPDispatchRule`.
@@ -379,7 +377,20 @@ impl SipService {
             ),
         };
         let receipt = self.commands.execute(context, command).await?;
-        self.rule_answer(&receipt, Some(&id))
+        let rule = self
+            .commands
+            .updated(
+                context,
+                &receipt,
+                ObjectId::DispatchRule(id),
+                Event::dispatch_rule,
+            )
+            .await?
+            .ok_or_else(no_rule)?;
+        Ok(Answer::at(
+            receipt.revision,
+            self.secrets.writer().rule_with_priority(&rule),
+        ))
     }
 
     pub(crate) async fn list_sip_dispatch_rule(

@@ -12,11 +12,11 @@ use self::from_wire::{
 use self::to_wire::{Gateway, GatewayWriter};
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::messages::to_wire::ShownSecrets;
 use tandem_api_base::secrets::Secrets;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Command, Event, NamedKind, ProjectCatalog};
+use tandem_catalog::{Command, Event, NamedKind, ObjectId, ProjectCatalog};
 use tandem_control_plane::ControlPlane;
 use tandem_model::TrunkId;
 use utoipa::{IntoParams, ToSchema};
@@ -53,8 +53,7 @@ impl Gateways {
         check_name(&*request.base(&self.plane).await?, &spec.name)?;
         let command = Command::CreateInboundTrunk(Box::new(spec));
         let receipt = self.commands.execute(request.context, command).await?;
-        let trunk =
-            recorded_or_stored(&receipt, Event::inbound_trunk, None).ok_or_else(no_gateway)?;
+        let trunk = created(&receipt, Event::inbound_trunk).ok_or_else(no_gateway)?;
         Ok(Answer::at(
             receipt.revision,
             self.writer(request).inbound(&trunk),
@@ -109,9 +108,16 @@ impl Gateways {
         }
         let command = Command::UpdateInboundTrunk(id.clone(), Box::new(update));
         let receipt = self.commands.execute(request.context, command).await?;
-        let current = self.plane.catalog().inbound_trunk(&id).cloned();
-        let trunk =
-            recorded_or_stored(&receipt, Event::inbound_trunk, current).ok_or_else(no_gateway)?;
+        let trunk = self
+            .commands
+            .updated(
+                request.context,
+                &receipt,
+                ObjectId::InboundTrunk(id),
+                Event::inbound_trunk,
+            )
+            .await?
+            .ok_or_else(no_gateway)?;
         Ok(Answer::at(
             receipt.revision,
             self.writer(request).inbound(&trunk),
@@ -138,8 +144,7 @@ impl Gateways {
         let spec = new.into_spec(settings, self.plane.vault())?;
         let command = Command::CreateOutboundTrunk(Box::new(spec));
         let receipt = self.commands.execute(request.context, command).await?;
-        let trunk =
-            recorded_or_stored(&receipt, Event::outbound_trunk, None).ok_or_else(no_gateway)?;
+        let trunk = created(&receipt, Event::outbound_trunk).ok_or_else(no_gateway)?;
         Ok(Answer::at(
             receipt.revision,
             self.writer(request).outbound(&trunk),
@@ -187,9 +192,16 @@ impl Gateways {
         let update = change.into_update(settings, &stored.spec, self.plane.vault());
         let command = Command::UpdateOutboundTrunk(id.clone(), Box::new(update));
         let receipt = self.commands.execute(request.context, command).await?;
-        let current = self.plane.catalog().outbound_trunk(&id).cloned();
-        let trunk =
-            recorded_or_stored(&receipt, Event::outbound_trunk, current).ok_or_else(no_gateway)?;
+        let trunk = self
+            .commands
+            .updated(
+                request.context,
+                &receipt,
+                ObjectId::OutboundTrunk(id),
+                Event::outbound_trunk,
+            )
+            .await?
+            .ok_or_else(no_gateway)?;
         Ok(Answer::at(
             receipt.revision,
             self.writer(request).outbound(&trunk),

@@ -191,7 +191,8 @@ impl PhoneNumbers {
             return Err(no_gateway());
         };
         let receipt = self.commands.execute(request.context, command).await?;
-        let catalog = self.plane.catalog();
+        // A repeat gets its first answer, so the present catalog will not do.
+        let catalog = base.assuming(&receipt.envelope.events);
         let writer = self.writer(request);
         let inbound = catalog
             .inbound_trunk(&id)

@@ -12,9 +12,9 @@ use self::to_wire::{RoutingRule, RuleFields};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use tandem_api_base::auth::Grant;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Command, Event, NamedKind, Object, ProjectCatalog, texts};
+use tandem_catalog::{Command, Event, NamedKind, Object, ObjectId, ProjectCatalog, texts};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ApiKeyId, DispatchRule, DispatchRuleId, PhoneNumber, RuleKind};
 use utoipa::{IntoParams, ToSchema};
@@ -103,7 +103,7 @@ impl Rules {
         }
         let command = Command::CreateRoutingRule(direction, Box::new(rule));
         let receipt = self.commands.execute(request.context, command).await?;
-        let rule = recorded_or_stored(&receipt, Event::dispatch_rule, None).ok_or_else(no_rule)?;
+        let rule = created(&receipt, Event::dispatch_rule).ok_or_else(no_rule)?;
         Ok(Answer::at(
             receipt.revision,
             self.show(request, &rule, form),
@@ -155,9 +155,16 @@ impl Rules {
         let update = from_wire::change(&read()?, stored.direction(), self.plane.vault())?;
         let command = Command::UpdateRoutingRule(id.clone(), Box::new(update));
         let receipt = self.commands.execute(request.context, command).await?;
-        let current = self.catalog().dispatch_rule(&id).cloned();
-        let rule =
-            recorded_or_stored(&receipt, Event::dispatch_rule, current).ok_or_else(no_rule)?;
+        let rule = self
+            .commands
+            .updated(
+                request.context,
+                &receipt,
+                ObjectId::DispatchRule(id),
+                Event::dispatch_rule,
+            )
+            .await?
+            .ok_or_else(no_rule)?;
         Ok(Answer::at(
             receipt.revision,
             self.show(request, &rule, form),

@@ -5,11 +5,11 @@ pub(crate) mod receivers;
 
 use serde::{Deserialize, Serialize};
 use tandem_api_base::auth::Grant;
-use tandem_api_base::commands::{Commands, recorded_or_stored};
+use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::messages::webhook::webhook_spec;
 use tandem_api_base::signer::SigningKeyGenerator;
 use tandem_api_base::{Answer, ApiError, Code, Handles};
-use tandem_catalog::{Command, Event, texts};
+use tandem_catalog::{Command, Event, ObjectId, texts};
 use tandem_control_plane::{ControlPlane, Vault};
 use tandem_model::{WebhookEvent, WebhookId, WebhookSpec, WebhookUrl};
 use utoipa::openapi::RefOr;
@@ -53,7 +53,7 @@ impl Webhooks {
         };
         let command = Command::CreateWebhook(Box::new(spec), key);
         let receipt = self.commands.execute(request.context, command).await?;
-        let webhook = recorded_or_stored(&receipt, Event::webhook, None).ok_or_else(no_webhook)?;
+        let webhook = created(&receipt, Event::webhook).ok_or_else(no_webhook)?;
         Ok(Answer::at(receipt.revision, Webhook::new(&webhook)))
     }
 
@@ -87,13 +87,24 @@ impl Webhooks {
     ) -> Outcome<Webhook> {
         request.context.caller.check(Grant::SipAdmin)?;
         let id = webhook_id(&request.id)?;
-        let stored = request.base(&self.plane).await?.webhook(&id).cloned();
-        let stored = stored.ok_or_else(no_webhook)?;
+        request
+            .base(&self.plane)
+            .await?
+            .webhook(&id)
+            .ok_or_else(no_webhook)?;
         let spec = body.parse()?.into_spec(self.plane.vault())?;
-        let command = Command::ReplaceWebhook(id, Box::new(spec));
+        let command = Command::ReplaceWebhook(id.clone(), Box::new(spec));
         let receipt = self.commands.execute(request.context, command).await?;
-        let webhook =
-            recorded_or_stored(&receipt, Event::webhook, Some(stored)).ok_or_else(no_webhook)?;
+        let webhook = self
+            .commands
+            .updated(
+                request.context,
+                &receipt,
+                ObjectId::Webhook(id),
+                Event::webhook,
+            )
+            .await?
+            .ok_or_else(no_webhook)?;
         Ok(Answer::at(receipt.revision, Webhook::new(&webhook)))
     }
 

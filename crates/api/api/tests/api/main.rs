@@ -23,5 +23,6 @@ mod rooms;
 mod support;
 mod transport;
 mod trunks;
+mod updates;
 mod videosdk;
 mod watch;

@@ -21,7 +21,15 @@ pub(crate) struct Key {
 
 impl Key {
     pub(crate) async fn create(servers: &Servers, role: Role) -> Self {
-        let request = json!({"role": role.name()}).to_string();
+        Self::create_with(servers, &json!({"role": role.name()})).await
+    }
+
+    pub(crate) async fn for_all_projects(servers: &Servers, role: Role) -> Self {
+        Self::create_with(servers, &json!({"role": role.name(), "all_projects": true})).await
+    }
+
+    async fn create_with(servers: &Servers, request: &Value) -> Self {
+        let request = request.to_string();
         let created = servers.post("tandem.admin.v1.Admin/CreateKey", request);
         let created = created.await.json();
         let text = |value: &Value| {
@@ -51,11 +59,11 @@ impl Key {
         format!("Bearer {}", self.sign(claims))
     }
 
-    fn for_video_sdk(&self) -> String {
+    pub(crate) fn for_video_sdk(&self) -> String {
         self.sign(json!({"apikey": self.id, "permissions": ["allow_join"]}))
     }
 
-    fn for_twilio(&self) -> String {
+    pub(crate) fn for_twilio(&self) -> String {
         let Self { id, secret } = self;
         format!("Basic {}", STANDARD.encode(format!("{id}:{secret}")))
     }
