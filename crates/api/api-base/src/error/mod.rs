@@ -4,12 +4,14 @@ pub mod status_details;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use serde::Serialize;
 use tandem_catalog::{ApiKeys, Refusal};
 use tandem_control_plane::{ExecuteError, JournalError, MembershipError, NotApplied};
+use tandem_model::ReasonCode;
 use tandem_settings::FieldError;
 
 /// An error response, the same in Twirp and gRPC.
@@ -354,5 +356,32 @@ impl ApiError {
     /// Whether a repeat of the request would call a peer again.
     pub fn comes_after_calling(&self) -> bool {
         self.meta.get(REPEAT).is_some_and(|word| word == "no")
+    }
+}
+
+/// `meta.retry_after` has the whole seconds after which a repeat can succeed.
+const RETRY_AFTER: &str = "retry_after";
+/// The advised wait if the end of the cause is unknown. An election takes about as long.
+pub const RETRY_DELAY: Duration = Duration::from_secs(1);
+
+impl ApiError {
+    /// Marks a limit that frees itself. The delay is rounded down, but is at least a second, as 0 would invite an immediate retry.
+    pub fn retry_after(self, delay: Duration) -> Self {
+        self.with(RETRY_AFTER, delay.as_secs().max(1).to_string())
+    }
+
+    /// The time after which the same request can succeed; `None` if a repeat is useless or harmful.
+    pub(crate) fn retry_delay(&self) -> Option<Duration> {
+        let stated = self
+            .meta
+            .get(RETRY_AFTER)
+            .and_then(|text| text.parse().ok());
+        let reason = self.meta.get("reason").map(String::as_str);
+        let is_transient =
+            self.code == Code::Unavailable || reason == Some(ReasonCode::CallsPerSecond.code());
+        stated
+            .map(Duration::from_secs)
+            .or(is_transient.then_some(RETRY_DELAY))
+            .filter(|_| !self.comes_after_calling())
     }
 }

@@ -1,20 +1,24 @@
-//! The details of a gRPC status for gRPC's libraries: one `google.rpc.ErrorInfo` in a `google.rpc.Status`.
+//! The details of a gRPC status for gRPC's libraries: a `google.rpc.Status` with an `ErrorInfo`, and with the standard
+//! details that fit its code. All are derived from the error's `meta`, so they survive the way between nodes.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use prost::Message;
 use serde_json::Value;
-use tandem_wire::google_rpc::{ErrorInfo, Status};
+use tandem_wire::admin::Problem;
+use tandem_wire::google_rpc::bad_request::FieldViolation;
+use tandem_wire::google_rpc::{
+    BadRequest, ErrorInfo, PreconditionFailure, QuotaFailure, RetryInfo, Status,
+    precondition_failure, quota_failure,
+};
 use tandem_wire::livekit::{
     SensitiveInputError, SensitiveInputErrorReason, SipStatus, SipTransferError, SipTransferReason,
 };
-use tandem_wire::well_known::Any;
+use tandem_wire::well_known::{Any, Duration};
 use tonic::metadata::{AsciiMetadataKey, MetadataMap};
 
 use crate::ApiError;
-
-const ERROR_INFO: &str = "type.googleapis.com/google.rpc.ErrorInfo";
 
 const SIP_STATUS: &str = "type.googleapis.com/livekit.SIPStatus";
 
@@ -88,9 +92,8 @@ fn shorten(text: &mut String) {
 
 /// The bytes of `grpc-status-details-bin`; the reason is `meta.reason`, or else the code's name in Twirp.
 fn encode(code: tonic::Code, error: &ApiError) -> Bytes {
-    let reason = error.meta.get("reason").map(String::as_str);
     let info = ErrorInfo {
-        reason: reason.unwrap_or(error.code.name()).to_owned(),
+        reason: reason(error),
         domain: DOMAIN.to_owned(),
         metadata: error
             .meta
@@ -98,16 +101,89 @@ fn encode(code: tonic::Code, error: &ApiError) -> Bytes {
             .map(|(key, value)| (key.to_string(), value.clone()))
             .collect(),
     };
-    let info = Any {
-        type_url: ERROR_INFO.to_owned(),
-        value: info.encode_to_vec(),
-    };
     let status = Status {
         code: code.into(),
         message: error.message.clone(),
-        details: sip_details(error).chain([info]).collect(),
+        details: sip_details(error)
+            .chain([standard("ErrorInfo", &info)])
+            .chain(violations(code, error))
+            .chain(retry_info(error))
+            .collect(),
     };
     status.encode_to_vec().into()
+}
+
+fn reason(error: &ApiError) -> String {
+    let reason = error.meta.get("reason").map(String::as_str);
+    reason.unwrap_or(error.code.name()).to_owned()
+}
+
+fn standard(name: &str, detail: &impl Message) -> Any {
+    Any {
+        type_url: format!("type.googleapis.com/google.rpc.{name}"),
+        value: detail.encode_to_vec(),
+    }
+}
+
+/// The detail that Google's API design guide recommends for the code. The answer of a called peer has none, because its code
+/// says nothing about the request or about our limits.
+fn violations(code: tonic::Code, error: &ApiError) -> Option<Any> {
+    if error.comes_after_calling() || error.meta.contains_key("sip_status_code") {
+        return None;
+    }
+    let first_of = |keys: &[&str]| keys.iter().find_map(|key| error.meta.get(*key)).cloned();
+    let description = error.message.clone();
+    if code == tonic::Code::FailedPrecondition {
+        let violations = vec![precondition_failure::Violation {
+            r#type: reason(error),
+            subject: first_of(&["conflicts_with", "node_id", "field"]).unwrap_or_default(),
+            description,
+        }];
+        return Some(standard(
+            "PreconditionFailure",
+            &PreconditionFailure { violations },
+        ));
+    }
+    if code == tonic::Code::ResourceExhausted {
+        let violations = vec![quota_failure::Violation {
+            subject: first_of(&["limit", "field"]).unwrap_or_else(|| reason(error)),
+            description,
+        }];
+        return Some(standard("QuotaFailure", &QuotaFailure { violations }));
+    }
+    let field = first_of(&["field"]);
+    let is_bad = code == tonic::Code::InvalidArgument
+        || (code == tonic::Code::OutOfRange && field.is_some());
+    is_bad.then(|| {
+        let field = field.unwrap_or_default();
+        let mut field_violations = vec![FieldViolation { field, description }];
+        field_violations.extend(further_problems(error));
+        standard("BadRequest", &BadRequest { field_violations })
+    })
+}
+
+/// The problems of a draft after the first one, which is the error itself.
+fn further_problems(error: &ApiError) -> impl Iterator<Item = FieldViolation> {
+    let problems: Vec<Problem> = error
+        .meta
+        .get("problems")
+        .and_then(|json| serde_json::from_str(json).ok())
+        .unwrap_or_default();
+    problems.into_iter().skip(1).map(|problem| {
+        let field = format!("draft.objects[{}].{}", problem.index, problem.field);
+        FieldViolation {
+            field: field.trim_end_matches('.').to_owned(),
+            description: problem.text,
+        }
+    })
+}
+
+fn retry_info(error: &ApiError) -> Option<Any> {
+    let retry_delay = Some(Duration {
+        seconds: error.retry_delay()?.as_secs().cast_signed(),
+        nanos: 0,
+    });
+    Some(standard("RetryInfo", &RetryInfo { retry_delay }))
 }
 
 /// The details that LiveKit's libraries read. The status of a failed transfer appears twice, because older libraries do
@@ -166,6 +242,52 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    /// The names of the details after `ErrorInfo`, and the last one.
+    fn details<T: Message + Default>(error: ApiError) -> (Vec<String>, T) {
+        let status = Status::decode(tonic::Status::from(error).details()).unwrap();
+        let names = status.details.iter().skip(1).map(|any| {
+            let name = any.type_url.strip_prefix("type.googleapis.com/google.rpc.");
+            name.unwrap().to_owned()
+        });
+        let last = T::decode(&*status.details.last().unwrap().value).unwrap();
+        (names.collect(), last)
+    }
+
+    #[test]
+    fn bad_request_has_each_problem() {
+        let problems =
+            json!([{"field": "name"}, {"index": 3, "field": "numbers", "text": "taken"}]);
+        let error = ApiError::invalid("too long")
+            .with("field", "draft.objects[0].name")
+            .with("problems", problems.to_string());
+
+        let (names, request) = details::<BadRequest>(error);
+
+        assert_eq!(names, ["BadRequest"]);
+        let found = request.field_violations.iter();
+        assert!(found.map(|one| (&*one.field, &*one.description)).eq([
+            ("draft.objects[0].name", "too long"),
+            ("draft.objects[3].numbers", "taken"),
+        ]));
+    }
+
+    #[test]
+    fn retry_info_only_where_a_repeat_helps() {
+        let limited = || ApiError::new(crate::Code::ResourceExhausted, "too fast");
+        let (names, info) = details::<RetryInfo>(ApiError::not_applied("no leader"));
+        assert_eq!(names, ["RetryInfo"]);
+        assert_eq!(info.retry_delay.unwrap().seconds, 1);
+
+        let (names, info) =
+            details::<RetryInfo>(limited().retry_after(60 * crate::error::RETRY_DELAY));
+        assert_eq!(names, ["QuotaFailure", "RetryInfo"]);
+        assert_eq!(info.retry_delay.unwrap().seconds, 60);
+
+        assert_eq!(details::<()>(limited()).0, ["QuotaFailure"]);
+        let called = ApiError::new(crate::Code::Unavailable, "busy").after_calling();
+        assert!(details::<()>(called).0.is_empty());
+    }
 
     #[test]
     fn long_errors_fit_into_the_headers() {

@@ -128,7 +128,9 @@ async fn serve_anonymous(request: Request, next: Next, connection: &Connection) 
 
 fn refusal(request: &Request, limited: Limited) -> Response {
     instruments::api_limited(limited.limit);
-    let error = ApiError::new(Code::ResourceExhausted, limited.text).with("limit", limited.limit);
+    let error = ApiError::new(Code::ResourceExhausted, limited.text)
+        .with("limit", limited.limit)
+        .retry_after(limited.retry_after);
     let mut response = in_protocol(request, error);
     // `Retry-After` has whole seconds (RFC 9110 §10.2.3), and 0 would invite an immediate retry.
     response
