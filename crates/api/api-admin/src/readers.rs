@@ -69,6 +69,7 @@ impl Ending {
             }
             KeyUseError::Expired => "the API key has expired, so use another one",
             KeyUseError::Demoted => "the role of the API key was lowered",
+            KeyUseError::Confined => "the API key no longer acts in all projects",
         };
         Self {
             code: Code::Unauthenticated,
@@ -128,7 +129,8 @@ impl Readers {
             expires_at: time_left.and_then(|left| Instant::now().checked_add(left)),
             key: self
                 .leases
-                .lease(context.caller.key(), context.caller.role()),
+                .lease(context.caller.key(), context.caller.role())
+                .in_all_projects(),
         })
     }
 

@@ -5,7 +5,7 @@
 
 use tandem_call_log::{CallQuery, CallRecord, CallState, Direction};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{ApiKeyId, CallId, DispatchRuleId, Role};
+use tandem_model::{CallId, DispatchRuleId, Role};
 use tandem_recorder::{Recorder, RecordingId};
 use tandem_wire::admin::{ListCallsRequest, ListCallsResponse};
 
@@ -76,7 +76,7 @@ impl CallScope {
         match target {
             // The node that the client has asked has checked the room's calls at all nodes.
             Target::Room(_) if context.is_forwarded => Ok(()),
-            Target::Room(room) => self.check_calls_in(caller.key(), room).await,
+            Target::Room(room) => self.check_calls_in(caller, room).await,
             Target::Call(id) => self.check_call(caller, id).await,
             Target::Recording(id) => self.check_recording(caller, id).await,
         }
@@ -87,34 +87,33 @@ impl CallScope {
             && let Ok(recording) = self.recorder.get(id).await
             && recording.project() == caller.project()
         {
-            self.check_calls_in(caller.key(), &recording.room).await?;
+            self.check_calls_in(caller, &recording.room).await?;
         }
         Ok(())
     }
 
     async fn check_call(&self, caller: &Caller, id: &str) -> Result<(), ApiError> {
         let id = CallId::try_new(id).ok();
-        let Some(record) = id.and_then(|id| self.plane_of(caller.key()).calls().get(&id)) else {
+        let Some(record) = id.and_then(|id| self.plane_of(caller).calls().get(&id)) else {
             return Ok(());
         };
-        match (self.ownership_of(&record, caller.key()), &record.room) {
+        match (self.ownership_of(&record, caller), &record.room) {
             (Ownership::Own, _) => Ok(()),
-            (Ownership::Derived, Some(room)) => {
-                self.check_calls_in(caller.key(), room.as_str()).await
-            }
+            (Ownership::Derived, Some(room)) => self.check_calls_in(caller, room.as_str()).await,
             (Ownership::Derived | Ownership::Foreign, _) => Err(denied(caller.key())),
         }
     }
 
-    /// Checks a room, if the key has the limit.
+    /// Checks a room of the key's own project, if the key has the limit.
     pub async fn check_room(&self, key: &str, room: &str) -> Result<(), ApiError> {
         if self.limits.of(key).own_calls_only {
-            self.check_calls_in(key, room).await?;
+            let caller = Caller::of_video_sdk(key.to_owned(), Role::Viewer);
+            self.check_calls_in(&caller, room).await?;
         }
         Ok(())
     }
 
-    async fn check_calls_in(&self, key: &str, room: &str) -> Result<(), ApiError> {
+    async fn check_calls_in(&self, caller: &Caller, room: &str) -> Result<(), ApiError> {
         if room.is_empty() {
             return Ok(());
         }
@@ -123,27 +122,27 @@ impl CallScope {
             room,
             ..CallQuery::default()
         };
-        let mut calls = self.calls_of_other_nodes(key, room).await?;
+        let mut calls = self.calls_of_other_nodes(caller, room).await?;
         let here = self
-            .plane_of(key)
+            .plane_of(caller)
             .calls()
             .search(&query, None, MAX_CALLS as usize);
-        calls.extend(here.iter().map(|record| self.ownership_of(record, key)));
+        calls.extend(here.iter().map(|record| self.ownership_of(record, caller)));
         if calls.is_empty()
             || (calls.contains(&Ownership::Own) && !calls.contains(&Ownership::Foreign))
         {
             return Ok(());
         }
-        Err(denied(key))
+        Err(denied(caller.key()))
     }
 
     async fn calls_of_other_nodes(
         &self,
-        key: &str,
+        caller: &Caller,
         room: &str,
     ) -> Result<Vec<Ownership>, ApiError> {
         let context = Context {
-            caller: Caller::of_video_sdk(key.to_owned(), Role::Viewer),
+            caller: caller.as_viewer(),
             ..Context::default()
         };
         let request = ListCallsRequest {
@@ -174,7 +173,7 @@ impl CallScope {
             for call in reply.read::<ListCallsResponse>()?.calls {
                 let rule = DispatchRuleId::try_new(&call.rule_id).ok();
                 calls.push(self.ownership(
-                    key,
+                    caller,
                     &call.api_key,
                     rule.as_ref(),
                     call.direction == Direction::Outbound.name(),
@@ -184,18 +183,18 @@ impl CallScope {
         Ok(calls)
     }
 
-    fn plane_of(&self, key: &str) -> ControlPlane {
-        self.plane.of_project(ApiKeyId::project_of(key))
+    fn plane_of(&self, caller: &Caller) -> ControlPlane {
+        self.plane.of_project(caller.project())
     }
 
-    fn ownership_of(&self, record: &CallRecord, key: &str) -> Ownership {
+    fn ownership_of(&self, record: &CallRecord, caller: &Caller) -> Ownership {
         let placed_by = record.details.api_key.as_deref().unwrap_or_default();
         let rule = record
             .verdict
             .as_ref()
             .and_then(|verdict| verdict.rule.as_ref());
         self.ownership(
-            key,
+            caller,
             placed_by,
             rule,
             record.direction == Direction::Outbound,
@@ -204,12 +203,13 @@ impl CallScope {
 
     fn ownership(
         &self,
-        key: &str,
+        caller: &Caller,
         placed_by: &str,
         rule: Option<&DispatchRuleId>,
         is_outbound: bool,
     ) -> Ownership {
-        let catalog = self.plane_of(key).catalog();
+        let key = caller.key();
+        let catalog = self.plane_of(caller).catalog();
         let options = rule.and_then(|id| catalog.dispatch_rule(id)?.spec.options.as_ref());
         if placed_by == key || options.is_some_and(|options| *options.api_key == *key) {
             Ownership::Own

@@ -56,13 +56,13 @@ impl<T> PerProject<T> {
     }
 }
 
-/// Checks that the caller's project is served. The operator can act in a project of any state.
+/// Checks that the caller's project is served. A caller that acts in all projects can do so in any state.
 ///
 /// # Errors
 /// `not_found` for an unknown project, and `permission_denied` for one that is suspended or closed.
 pub fn admit(plane: &ControlPlane, caller: &Caller) -> Result<(), ApiError> {
     let state = state_of(plane, caller.project())?;
-    if caller.is_operator() {
+    if caller.acts_in_all_projects() {
         return Ok(());
     }
     check_state(state)
@@ -112,7 +112,7 @@ fn check_state(state: ProjectState) -> Result<(), ApiError> {
 /// The projects that a request reads, by its field `all_projects`.
 ///
 /// # Errors
-/// `permission_denied` if that field is set, unless the caller is the operator and acts in the default project.
+/// `permission_denied` if that field is set, unless the caller may act in all projects, and has selected none.
 pub fn read_scope(caller: &Caller, all_projects: bool) -> Result<ProjectScope, ApiError> {
     if !all_projects {
         return Ok(ProjectScope::One(caller.project()));
@@ -123,8 +123,10 @@ pub fn read_scope(caller: &Caller, all_projects: bool) -> Result<ProjectScope, A
             .with("field", "all_projects")
             .with("reason", OPERATOR_ONLY));
     }
-    // This error names the missing role, which makes a gateway ask another gateway through a voter.
-    caller.check(Grant::Operate)?;
+    if !caller.acts_in_all_projects() {
+        // This error names the missing role, which makes a gateway ask another gateway through a voter.
+        caller.check(Grant::Operate)?;
+    }
     Ok(ProjectScope::All)
 }
 

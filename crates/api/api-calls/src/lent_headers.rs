@@ -14,12 +14,12 @@ const SHOWN_FIELDS: &str = "accept allow allow-events call-id contact content-le
     max-forwards min-se privacy rack reason record-route refer-to referred-by replaces require retry-after rseq session-expires \
     subscription-state supported to via warning";
 
-/// Whether a call may have used a lent trunk, and the requester is not the operator.
+/// Whether a call may have used a lent trunk, and the requester does not act in all projects.
 pub(crate) fn are_hidden(record: &CallRecord, cluster: &ClusterCatalog, context: &Context) -> bool {
     let project = record.id.project();
     // A forwarded request does not tell in which project a person is an admin.
     let is_unverified = context.is_forwarded && context.caller.is_person();
-    if project.is_default() || (context.caller.is_operator() && !is_unverified) {
+    if project.is_default() || (context.caller.acts_in_all_projects() && !is_unverified) {
         return false;
     }
     // A deleted trunk counts as the operator's.

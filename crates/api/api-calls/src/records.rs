@@ -88,10 +88,10 @@ impl Records {
     }
 
     /// The capture, for a search by Call-ID alone. Messages without a record belong to no project, so in a cluster with
-    /// several only the operator reads them.
+    /// several only a caller that acts in all reads them.
     pub fn unrecorded(&self, caller: &Caller) -> Option<&Capture> {
         let is_allowed = self.plane.project().is_default()
-            && (self.plane.customers().is_empty() || caller.is_operator());
+            && (self.plane.customers().is_empty() || caller.acts_in_all_projects());
         is_allowed.then_some(&self.capture)
     }
 

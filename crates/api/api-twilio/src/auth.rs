@@ -27,9 +27,10 @@ pub fn caller(keys: &Keys, authorization: &str) -> Result<Caller, Unauthorized> 
     keys.caller_by_secret(key, secret)
         .map_err(|error| match error {
             KeyUseError::Unknown => Unauthorized::Wrong,
-            KeyUseError::Expired | KeyUseError::Revoked | KeyUseError::Demoted => {
-                Unauthorized::Ended(error)
-            }
+            KeyUseError::Expired
+            | KeyUseError::Revoked
+            | KeyUseError::Demoted
+            | KeyUseError::Confined => Unauthorized::Ended(error),
         })
 }
 

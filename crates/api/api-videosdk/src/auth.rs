@@ -99,7 +99,9 @@ impl VideoSdkKeys {
 
         let claims: Claims = self.0.verify(&issuer.apikey, token).map_err(refused)?;
         claims.check()?;
-        Ok(Caller::of_video_sdk(issuer.apikey, role).with_token(token))
+        Ok(Caller::of_video_sdk(issuer.apikey, role)
+            .with_projects_of(&self.0)
+            .with_token(token))
     }
 }
 

@@ -103,6 +103,12 @@ impl LocalMethods for NodeMethods {
             if let Err(fault) = self.key_ring.check_accepted(caller.key(), caller.role()) {
                 return Some(Err(fault.into()));
             }
+            if caller.role() >= Role::Editor
+                && let Err(fault) = self.key_ring.check_project(caller.key(), caller.project())
+            {
+                return Some(Err(fault.into()));
+            }
+            request.context.caller = request.context.caller.with_projects_of(&self.key_ring);
             self.check_stated_role(&mut request.context.caller, &hop)
                 .await;
             if let Some(node) = hop.relay_to.filter(|_| !self.key_ring.is_at_gateway()) {

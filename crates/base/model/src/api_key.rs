@@ -31,6 +31,8 @@ pub struct ApiKeySpec {
     pub expires_at: Option<Timestamp>,
     /// Marks the key to sign callbacks, media streams and webhooks.
     pub signs: bool,
+    /// Lets a key of the default project act in every project with its role. An admin key of that project does so anyway.
+    pub all_projects: bool,
 }
 
 /// Limits of one API key. The default has none.
@@ -81,6 +83,12 @@ impl ApiKey {
         self.state(now) == KeyState::Active && self.spec.role >= role
     }
 
+    /// Whether the key is marked to act in every project, or does so as an admin of the default project.
+    #[must_use]
+    pub fn acts_in_all_projects(&self) -> bool {
+        self.spec.all_projects || (self.spec.role == Role::Admin && self.id.project().is_default())
+    }
+
     /// Whether the key has lost its secret.
     #[must_use]
     pub fn is_revoked(&self) -> bool {
@@ -98,6 +106,7 @@ impl ApiKeySpec {
             limits: KeyLimits::default(),
             expires_at: None,
             signs: false,
+            all_projects: false,
         }
     }
 }

@@ -23,7 +23,7 @@ pub struct Connection {
     /// Secret of the API key [env: LIVEKIT_API_SECRET, or a file in LIVEKIT_API_SECRET_FILE]
     #[arg(long, value_name = "SECRET", help_heading = "Connection")]
     api_secret: Option<String>,
-    /// Act in the project of this name or id, as the operator or with a role there [env: TANDEM_PROJECT]
+    /// Act in the project of this name or id, with a key for all projects or with a role there [env: TANDEM_PROJECT]
     // Hidden, because a cluster with one project has no use for it.
     #[arg(long, value_name = "PROJECT", help_heading = "Connection", hide = true)]
     project: Option<String>,

@@ -21,6 +21,8 @@ export interface Holder {
   project: string;
   /** The projects in which a person has a role. */
   projects: string[];
+  /** True for admins of the default project, and for keys that act in all projects with a lower role. */
+  all_projects: boolean;
   /** Whether the cluster has any project besides the default one. */
   has_projects: boolean;
   /** True for admins, and for a project's first key, which manages the keys of the project's agents. */
@@ -35,6 +37,7 @@ const NOBODY: Holder = {
   is_person: false,
   project: DEFAULT_PROJECT,
   projects: [],
+  all_projects: false,
   has_projects: false,
   manages_keys: false,
 };
@@ -48,17 +51,22 @@ export const may = computed(() => permissions(claims.value, holder.value));
 
 export const includes = (role: Role, required: Role) => ROLES.indexOf(role) >= ROLES.indexOf(required);
 
-function permissions(claimed: Claims, {role, is_person, project, manages_keys}: Holder) {
+function permissions(claimed: Claims, {role, is_person, project, all_projects, manages_keys}: Holder) {
   const {sip, video} = is_person ? PERSON_GRANTS : claimed;
   const operate = Boolean(sip?.admin) && includes(role, "admin");
+  const write = Boolean(sip?.admin) && includes(role, "editor");
+  const enterProjects = (operate || all_projects) && project === DEFAULT_PROJECT;
   return {
     read: Boolean(sip?.admin || sip?.read),
     readCluster: Boolean(sip?.admin || sip?.read) && project === DEFAULT_PROJECT,
     hangUp: Boolean(sip?.admin) && includes(role, "application"),
-    write: Boolean(sip?.admin) && includes(role, "editor"),
+    write,
     operate,
     manageKeys: operate || manages_keys,
-    manageProjects: operate && project === DEFAULT_PROJECT,
+    enterProjects,
+    manageProjects: enterProjects && write,
+    /** Close projects, require reservations, and create keys for all projects. */
+    administerProjects: enterProjects && operate,
     listRooms: Boolean(video?.roomList),
     listen: Boolean(video?.roomRecord) && includes(role, "application"),
   };

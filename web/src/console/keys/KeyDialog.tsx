@@ -30,6 +30,13 @@ export function KeyDialog({title, verb, initial, onSave, onClose}: Props) {
       {may.value.operate && (
         <Checkbox label="Sign callbacks, media streams and webhooks" checked={settings.signs} {...bind("signs")} />
       )}
+      {may.value.administerProjects && (
+        <Checkbox
+          label="Act in all projects with this role"
+          checked={settings.all_projects}
+          {...bind("all_projects")}
+        />
+      )}
       <details>
         <summary>Limits</summary>
         <div class="vstack gap-3 pt-3">

@@ -83,9 +83,10 @@ const COLUMNS: Column<Key>[] = [
   },
   {
     title: "Role",
-    cell: ({role, signing_at_nodes}) => (
+    cell: ({role, all_projects, signing_at_nodes}) => (
       <>
         {capitalized(role)}
+        {all_projects && <small>In all projects</small>}
         {signing_at_nodes.length > 0 && <small>Signs callbacks</small>}
       </>
     ),

@@ -22,6 +22,7 @@ export const COUNTS = {
 type Limit = keyof typeof LISTS | keyof typeof COUNTS;
 export type Settings = Record<Limit | "description" | "role" | "expires", string> & {
   signs: boolean;
+  all_projects: boolean;
   deny_changes: boolean;
   own_calls_only: boolean;
 };
@@ -45,6 +46,7 @@ export function settingsOf(key?: Key): Settings {
     role: key?.role ?? "application",
     expires: key?.expires_at ? localTime(key.expires_at) : "",
     signs: key?.signs ?? false,
+    all_projects: key?.all_projects ?? false,
     deny_changes: key?.limits.deny_changes ?? false,
     own_calls_only: key?.limits.own_calls_only ?? false,
   };
@@ -59,11 +61,11 @@ function countOf(name: keyof typeof COUNTS, text: string) {
 
 /** The CreateKeyRequest. */
 export function creationOf(settings: Settings) {
-  const {description, role, expires, signs, deny_changes, own_calls_only} = settings;
+  const {description, role, expires, signs, all_projects, deny_changes, own_calls_only} = settings;
   const lists = LIST_NAMES.map((name) => [name, splitList(settings[name])]);
   const counts = COUNT_NAMES.map((name) => [name, countOf(name, settings[name])]);
   const limits = {...Object.fromEntries([...lists, ...counts]), deny_changes, own_calls_only};
-  return {description, role, signs, limits, expires_at: timeOf(expires)};
+  return {description, role, signs, all_projects, limits, expires_at: timeOf(expires)};
 }
 
 /** The UpdateKeyRequest. It has only the changed fields, so that it undoes no change of another admin. */
@@ -77,6 +79,7 @@ export function updateOf(id: string, before: Settings, after: Settings) {
     description: ifChanged("description"),
     role: ifChanged("role"),
     signs: ifChanged("signs"),
+    all_projects: ifChanged("all_projects"),
     limits: {
       ...Object.fromEntries([...lists, ...counts]),
       deny_changes: ifChanged("deny_changes"),

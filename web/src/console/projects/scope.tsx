@@ -1,4 +1,4 @@
-// An operator sees the calls of all projects, unless the parameter `projects` of the page is "own".
+// An operator or a key for all projects sees the calls of all projects, unless the parameter `projects` of the page is "own".
 import {useMemo} from "preact/hooks";
 import {Segments} from "../../shared/components";
 import {useQuery} from "../api/query";
@@ -6,7 +6,7 @@ import {DEFAULT_PROJECT, holder, may} from "../api/session";
 import {bindParameter, route} from "../shell/location";
 import {loadProjects} from "./list";
 
-const hasOtherProjects = () => may.value.manageProjects && holder.value.has_projects;
+const hasOtherProjects = () => may.value.enterProjects && holder.value.has_projects;
 
 export const showsAllProjects = () => hasOtherProjects() && route.value.parameters.projects !== "own";
 

@@ -76,7 +76,8 @@ impl DiagnosisService {
                 check.subject().clone_into(&mut finding.subject);
             }
         }
-        response.all_projects = context.caller.is_operator() && !catalog.projects().is_empty();
+        response.all_projects =
+            context.caller.acts_in_all_projects() && !catalog.projects().is_empty();
         let projects = if response.all_projects {
             ProjectScope::All
         } else {

@@ -81,9 +81,9 @@ impl ExplainService {
         !self.plane.cluster_routing().catalog().projects().is_empty()
     }
 
-    /// Whether a request covers other projects too: it does for an operator who acts in the default project.
+    /// Whether a request covers other projects too: it does if its caller may act in all, and has selected none.
     fn covers_all_projects(&self, caller: &Caller) -> bool {
-        self.plane.project().is_default() && caller.is_operator() && self.has_projects()
+        self.plane.project().is_default() && caller.acts_in_all_projects() && self.has_projects()
     }
 
     /// The `project` of an explanation; empty in a cluster without projects.

@@ -139,7 +139,7 @@ pub(super) fn subjects(
     audience: Audience,
 ) -> Vec<wire::HealthSubject> {
     let checks = match audience {
-        Audience::Operator | Audience::Staff => Check::ALL,
+        Audience::Operator | Audience::AllProjects | Audience::Staff => Check::ALL,
         Audience::Customer(_) => &CHECKS_OF_CUSTOMERS,
     };
     let mut names: Vec<_> = checks.iter().map(|check| check.subject()).collect();

@@ -11,6 +11,8 @@ use tandem_wire::admin as wire;
 pub(super) enum Audience {
     /// An admin of the default project.
     Operator,
+    /// A key of a lower role that acts in all projects.
+    AllProjects,
     /// Any other role in the default project, such as the key of a monitoring script.
     Staff,
     Customer(ProjectId),
@@ -23,6 +25,8 @@ impl Audience {
             Self::Customer(caller.project())
         } else if caller.check(Grant::Operate).is_ok() {
             Self::Operator
+        } else if caller.acts_in_all_projects() {
+            Self::AllProjects
         } else {
             Self::Staff
         })
@@ -30,7 +34,7 @@ impl Audience {
 
     pub(super) fn project(self) -> ProjectId {
         match self {
-            Self::Operator | Self::Staff => ProjectId::DEFAULT,
+            Self::Operator | Self::AllProjects | Self::Staff => ProjectId::DEFAULT,
             Self::Customer(project) => project,
         }
     }
@@ -38,7 +42,7 @@ impl Audience {
     /// The projects whose settings are checked.
     pub(super) fn projects(self) -> ProjectScope {
         match self {
-            Self::Operator => ProjectScope::All,
+            Self::Operator | Self::AllProjects => ProjectScope::All,
             Self::Staff | Self::Customer(_) => ProjectScope::One(self.project()),
         }
     }
@@ -49,6 +53,7 @@ impl Audience {
             Self::Operator => Some(problem),
             // The name of a key with a weak secret would help a viewer to become an admin.
             _ if problem.check == Check::Keys => None,
+            Self::AllProjects => Some(problem),
             _ if problem.project == self.project() => Some(problem),
             // A node that loses the calls of a customer is not well, whoever asks.
             Self::Staff if problem.check.severity() == Severity::Critical => Some(Problem {

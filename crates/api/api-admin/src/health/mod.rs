@@ -124,7 +124,7 @@ impl HealthChecks {
         audience: Audience,
     ) -> Vec<wire::GetHealthResponse> {
         let request = wire::GetHealthRequest {
-            all_projects: audience == Audience::Operator,
+            all_projects: matches!(audience, Audience::Operator | Audience::AllProjects),
         };
         let request = Request::protobuf(context, &request);
         self.forwarder

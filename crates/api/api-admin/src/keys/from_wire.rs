@@ -21,6 +21,7 @@ pub(super) fn spec(request: wire::CreateKeyRequest) -> Result<ApiKeySpec, ApiErr
         limits: limits(request.limits.unwrap_or_default())?,
         expires_at: request.expires_at.map(expiry).transpose()?,
         signs: request.signs,
+        all_projects: request.all_projects,
     })
 }
 
@@ -42,10 +43,11 @@ pub(super) fn update(request: wire::UpdateKeyRequest) -> Result<KeyUpdate, ApiEr
         limits: limits_update(request.limits.unwrap_or_default())?,
         expires_at,
         signs: request.signs,
+        all_projects: request.all_projects,
     };
     // Unknown JSON fields are dropped, so a mistyped one would otherwise look like a success.
     if update == KeyUpdate::default() {
-        let text = "the request changes nothing: set description, role, limits, expires_at, never_expires or signs";
+        let text = "the request changes nothing: set description, role, limits, expires_at, never_expires, signs or all_projects";
         return Err(ApiError::invalid(text));
     }
     Ok(update)

@@ -16,6 +16,7 @@ pub(super) fn stored(key: &ApiKey, now: Timestamp) -> wire::Key {
         limits: Some(limits(&spec.limits)),
         expires_at: spec.expires_at.map(timestamp),
         signs: spec.signs,
+        all_projects: spec.all_projects,
         state: key.state(now).name().to_owned(),
         source: "log".to_owned(),
         created_at: Some(timestamp(key.stamps.created_at)),

@@ -182,7 +182,7 @@ impl Scopes {
         request: &wire::GetCallStatsRequest,
         by: Option<Grouping>,
     ) -> Result<Self, ApiError> {
-        let is_lender = caller.is_operator() && !customers.is_empty();
+        let is_lender = caller.acts_in_all_projects() && !customers.is_empty();
         let total_has_all = request.all_projects
             || by == Some(Grouping::Project)
             || (is_lender && !request.trunk_id.is_empty());

@@ -17,7 +17,7 @@ use tandem_wire::internal as wire;
 
 use super::grant::{Grant, MISSING_GRANT, SipGrant, VideoGrant, check_role};
 use crate::jwt::LEEWAY_S;
-use crate::keys::LimitsByKey;
+use crate::keys::{KeyRing, LimitsByKey};
 use crate::{ApiError, Code, project_name};
 
 /// The claims of a LiveKit token that the methods of the API read.
@@ -41,6 +41,8 @@ pub struct Caller {
     project: ProjectId,
     /// The roles of a person. Empty for a key, and at the nodes that a request is forwarded to.
     role_by_project: Arc<BTreeMap<ProjectId, Role>>,
+    /// Whether its key acts in every project. Each node reads this from its own catalog, so no node can only state it.
+    all_projects: bool,
     /// The subject of the token. Other nodes receive it in the origin of a request.
     pub identity: String,
     /// Bounds `video` and `sip`, which are as the token claims them.
@@ -69,6 +71,7 @@ impl Caller {
     pub(super) fn of_token(key: String, role: Role, claims: TokenClaims) -> Self {
         Self {
             role_by_project: Arc::default(),
+            all_projects: false,
             project: ApiKeyId::project_of(&key),
             key: Some(key),
             identity: claims.sub.unwrap_or_default(),
@@ -156,8 +159,22 @@ impl Caller {
         self
     }
 
+    /// Adds the projects that its key has by now.
+    pub fn with_projects_of(mut self, ring: &KeyRing) -> Self {
+        self.all_projects = ring.acts_in_all_projects(self.key());
+        self
+    }
+
     pub(crate) fn token(&self) -> Option<&str> {
         self.token.0.as_deref()
+    }
+
+    /// The same key in the same project, as a viewer with the grants to read.
+    pub(crate) fn as_viewer(&self) -> Self {
+        Self {
+            project: self.project,
+            ..Self::of_video_sdk(self.key().to_owned(), Role::Viewer)
+        }
     }
 
     /// Lowers the role to at most `role`.
@@ -215,16 +232,35 @@ impl Caller {
             && self.check(Grant::Operate).is_ok()
     }
 
+    /// Whether it may act in every project with its role: as the operator, or with a key for all projects.
+    #[must_use]
+    pub fn acts_in_all_projects(&self) -> bool {
+        // Such a key also signs the tokens of guests, which must stay in its own project.
+        (self.all_projects && self.check(Grant::SipRead).is_ok()) || self.is_operator()
+    }
+
+    /// Checks that it may create and change projects: as an admin, or as an editor of all projects. The request must also
+    /// act in the default project.
+    ///
+    /// # Errors
+    /// As [`Self::check`].
+    pub fn check_manages_projects(&self) -> Result<(), ApiError> {
+        if self.all_projects {
+            return self.check(Grant::SipAdmin);
+        }
+        self.check(Grant::Operate)
+    }
+
     /// Acts in the project of this id; an empty id keeps the caller's own.
     ///
     /// # Errors
-    /// `not_found` for another project, whether or not it exists, unless the caller is the operator or has a role there.
+    /// `not_found` for another project, whether or not it exists, unless the caller acts in all projects or has a role there.
     pub fn in_project(mut self, id: &str) -> Result<Self, ApiError> {
         if id.is_empty() {
             return Ok(self);
         }
         let project = ProjectId::parse(id).ok_or_else(ApiError::unknown_project)?;
-        if project != self.project && !self.is_operator() {
+        if project != self.project && !self.acts_in_all_projects() {
             self.role = *self
                 .role_by_project
                 .get(&project)
@@ -245,7 +281,9 @@ impl Caller {
         }
         let text = percent_decode_str(header).decode_utf8_lossy();
         let is_visible = |id: ProjectId| {
-            id == self.project || self.role_by_project.contains_key(&id) || self.is_operator()
+            id == self.project
+                || self.role_by_project.contains_key(&id)
+                || self.acts_in_all_projects()
         };
         let id = project_name::resolve(projects, &text, is_visible)?;
         self.in_project(&id.to_string())
@@ -380,6 +418,7 @@ impl Caller {
             Some(ApiKeyId::project_of(&claims.key)).filter(|project| !project.is_default());
         Self {
             role_by_project: Arc::default(),
+            all_projects: false,
             project: of_key
                 .or(ProjectId::from_field(&claims.project))
                 .unwrap_or_default(),

@@ -74,7 +74,7 @@ impl Keys {
         }
         // The key of the cache is the whole token with its signature, so a hit proves as much as a verification.
         if let Some(caller) = self.cached(token) {
-            return Ok(caller);
+            return Ok(caller.with_projects_of(&self.ring));
         }
         let caller = self.verify(token)?;
         // The voters may change the secret of their key while this node runs.
@@ -85,7 +85,7 @@ impl Keys {
             }
             cached.insert(token.into(), caller.clone());
         }
-        Ok(caller)
+        Ok(caller.with_projects_of(&self.ring))
     }
 
     /// Authenticates by the secret of a key itself. The caller may place calls.
@@ -100,7 +100,7 @@ impl Keys {
         {
             return Err(KeyUseError::Unknown);
         }
-        Ok(Caller::of_secret(key.to_owned(), role?))
+        Ok(Caller::of_secret(key.to_owned(), role?).with_projects_of(&self.ring))
     }
 
     /// The role of a key; `None` for an unknown, expired or revoked one.

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use futures::{Stream, StreamExt as _, stream};
 use tandem_control_plane::StoredKeys;
-use tandem_model::{Role, Timestamp};
+use tandem_model::{ApiKeyId, ProjectId, Role, Timestamp};
 use tokio::time::sleep;
 
 use super::ring::KeyUseError;
@@ -34,6 +34,8 @@ pub struct KeyLease {
     least_role: Role,
     /// Whether the log had the key when the stream began.
     was_stored: bool,
+    /// Whether the stream may show other projects than that of its key.
+    needs_all_projects: bool,
 }
 
 impl KeyLeases {
@@ -50,11 +52,27 @@ impl KeyLeases {
             used: Arc::new(self.uses.open(key)),
             least_role,
             was_stored: self.stored.get(key).is_some(),
+            needs_all_projects: false,
         }
     }
 }
 
 impl KeyLease {
+    /// If the key acts in all projects, the lease also ends when it no longer does.
+    #[must_use]
+    pub fn in_all_projects(mut self) -> Self {
+        let key = self.stored.get(self.used.key());
+        self.needs_all_projects = key.is_some_and(|key| key.spec.all_projects);
+        self
+    }
+
+    /// For a project other than the key's own, the lease also ends unless the key acts in all projects.
+    #[must_use]
+    pub fn in_project(mut self, project: ProjectId) -> Self {
+        self.needs_all_projects = ApiKeyId::project_of(self.used.key()) != project;
+        self
+    }
+
     /// Waits until the key is revoked, has expired, or has lost the role. If that is so, the first poll completes.
     pub async fn ended(&self) -> KeyUseError {
         let mut stored = self.stored.clone();
@@ -98,7 +116,13 @@ impl KeyLease {
     /// The expiry of the key, if it has one.
     fn check(&self) -> Result<Option<Timestamp>, KeyUseError> {
         match self.stored.get(self.used.key()) {
-            Some(key) => KeyUseError::check(&key, self.least_role).map(|()| key.spec.expires_at),
+            Some(key) => {
+                KeyUseError::check(&key, self.least_role)?;
+                if self.needs_all_projects && !key.acts_in_all_projects() {
+                    return Err(KeyUseError::Confined);
+                }
+                Ok(key.spec.expires_at)
+            }
             // The log forgets only revoked keys, and a snapshot can skip the revision that had this one.
             None if self.was_stored => Err(KeyUseError::Revoked),
             None => Ok(None),

@@ -11,7 +11,7 @@ use jsonwebtoken::DecodingKey;
 use ring::digest::{SHA256, digest};
 use serde::de::DeserializeOwned;
 use tandem_control_plane::StoredKeys;
-use tandem_model::{ApiKey, KeyState, Role, SigningKey};
+use tandem_model::{ApiKey, KeyState, ProjectId, Role, SigningKey};
 use tandem_signing::{SigningKeyStore, Unsigned};
 use tandem_tasks::lock;
 use tandem_wire::internal::VerifyProofRequest;
@@ -34,6 +34,9 @@ pub enum KeyUseError {
     /// Only for a request or connection that began with a higher role.
     #[error("the role of the API key was lowered")]
     Demoted,
+    /// Only for a request or stream that began while the key acted in all projects.
+    #[error("the API key no longer acts in all projects")]
+    Confined,
 }
 
 impl KeyUseError {
@@ -147,6 +150,26 @@ impl KeyRing {
     pub fn check_accepted(&self, name: &str, role: Role) -> Result<(), KeyUseError> {
         let key = self.stored_key(name);
         key.map_or(Ok(()), |key| KeyUseError::check(&key, role))
+    }
+
+    /// Whether a key of the log is marked to act in every project.
+    #[must_use]
+    pub fn acts_in_all_projects(&self, name: &str) -> bool {
+        self.stored_key(name)
+            .is_some_and(|key| key.spec.all_projects)
+    }
+
+    /// Checks a project in which another node has let a key act. That node may lack a change that this one has.
+    ///
+    /// # Errors
+    /// The key is in the log, and cannot act there.
+    pub fn check_project(&self, name: &str, project: ProjectId) -> Result<(), KeyUseError> {
+        match self.stored_key(name) {
+            Some(key) if key.id.project() != project && !key.acts_in_all_projects() => {
+                Err(KeyUseError::Confined)
+            }
+            Some(_) | None => Ok(()),
+        }
     }
 
     /// Whether this node has fewer secrets and rights than a voter.

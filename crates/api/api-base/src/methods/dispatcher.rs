@@ -195,7 +195,7 @@ impl Dispatcher {
     /// The project of the call that a request names, if the operator sends it without choosing a project.
     async fn project_of_call(&self, method: &Method, request: &Request) -> Option<ProjectId> {
         let caller = &request.context.caller;
-        if !caller.project().is_default() || !caller.is_operator() {
+        if !caller.project().is_default() || !caller.acts_in_all_projects() {
             return None;
         }
         let cluster = self.cluster_catalog();
@@ -280,6 +280,10 @@ impl Dispatcher {
             request: &request,
             scope: &self.scope,
         };
+        // The body of Twirp and gRPC counts once it is decoded.
+        if entry.method.route.is_some() {
+            invocation.note_content(|| request.body.to_vec());
+        }
         let table = &*tables[entry.table];
         let serving = self
             .shares

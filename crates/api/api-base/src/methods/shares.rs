@@ -11,6 +11,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::{Method, ServedBy, Serving};
 use crate::auth::Caller;
+use crate::error::RETRY_DELAY;
 use crate::request::Request;
 use crate::{ApiError, Code};
 
@@ -53,7 +54,7 @@ impl RequestShares {
         let permit = share.open_bytes.try_acquire_many_owned(bytes);
         permit.map(Some).map_err(|_| {
             let text = "too many changes or large requests of this project are unanswered: send fewer at once";
-            ApiError::new(Code::ResourceExhausted, text)
+            ApiError::new(Code::ResourceExhausted, text).retry_after(RETRY_DELAY)
         })
     }
 
@@ -67,7 +68,7 @@ impl RequestShares {
 
     fn share(&self, caller: &Caller) -> Option<Share> {
         // The operator must be able to look into a project that overloads itself.
-        if caller.project().is_default() || caller.is_operator() {
+        if caller.project().is_default() || caller.acts_in_all_projects() {
             return None;
         }
         let new = || Share {

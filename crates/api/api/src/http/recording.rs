@@ -76,7 +76,8 @@ async fn send(http: Http, id: String, requester: Requester) -> Result<Response, 
     admit(&http.plane, &caller)?;
     let lease = http
         .key_leases
-        .lease(&actor.key, Grant::RoomRecord.least_role());
+        .lease(&actor.key, Grant::RoomRecord.least_role())
+        .in_project(caller.project());
     if !caller.is_known() && lease.has_ended() {
         return Err(ApiError::new(Code::Unauthenticated, INVALID_LINK));
     }

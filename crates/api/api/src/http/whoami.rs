@@ -30,6 +30,7 @@ pub(super) async fn whoami(State(http): State<Http>, headers: HeaderMap) -> Resp
         "subject": caller.identity,
         "role": caller.role().name(),
         "manages_keys": caller.check_manages_keys(&http.plane.catalog_of(caller.project())).is_ok(),
+        "all_projects": caller.acts_in_all_projects(),
         "has_projects": !http.plane.cluster_catalog().projects().is_empty(),
         "project": caller.project().to_string(),
         "projects": Vec::from_iter(caller.projects().map(|project| project.to_string())),

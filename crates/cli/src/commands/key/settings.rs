@@ -25,13 +25,16 @@ pub(super) struct Settings {
     /// Sign callbacks, media streams and webhooks with this key; of several such keys, the newest signs
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     sign: Option<bool>,
+    /// Let it act in every project with its role, as for billing or provisioning; only for a key of the default project
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    all_projects: Option<bool>,
     /// Countries and prefixes that it may call, such as DE,+1415
     #[arg(long, value_name = "LIST", value_delimiter = ',', help_heading = LIMITS)]
     allowed_destinations: Option<Vec<String>>,
     /// Trunks and route sets that its calls may use; accounts allows registered phones
     #[arg(long, value_name = "NAMES|IDS", value_delimiter = ',', help_heading = LIMITS)]
     allowed_trunks: Option<Vec<NameOrId>>,
-    /// Reject its changes and backups, whatever its role
+    /// Reject its changes of settings, and backups. It can still place and end calls, unless its role is viewer
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
     deny_changes: Option<bool>,
     /// Let it change only the calls that it has placed, and those of rules that name it
@@ -93,6 +96,7 @@ impl Settings {
             limits: Some(limits),
             expires_at: self.expires.and_then(Expiry::timestamp),
             signs: self.sign.unwrap_or_default(),
+            all_projects: self.all_projects.unwrap_or_default(),
             twilio_form,
         })
     }
@@ -124,6 +128,7 @@ impl Settings {
             expires_at: self.expires.and_then(Expiry::timestamp),
             never_expires: self.expires == Some(Expiry::Never),
             signs: self.sign,
+            all_projects: self.all_projects,
         })
     }
 

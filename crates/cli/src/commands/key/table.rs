@@ -6,7 +6,14 @@ use tandem_wire::admin::Key;
 use crate::output::table::{Cell, Column, plain};
 
 const ID: Column<Key> = ("ID", |key| Cell::text(&key.id));
-const ROLE: Column<Key> = ("ROLE", |key| Cell::text(&key.role));
+const ROLE: Column<Key> = ("ROLE", |key| {
+    let scope = if key.all_projects {
+        " (all projects)"
+    } else {
+        ""
+    };
+    Cell::text(&format!("{}{scope}", key.role))
+});
 const STATE: Column<Key> = ("STATE", |key| Cell::text(&key.state));
 const EXPIRES: Column<Key> = ("EXPIRES", |key| Cell::time(&key.expires_at));
 const DESCRIPTION: Column<Key> = ("DESCRIPTION", |key| Cell::text(&key.description));

@@ -54,6 +54,8 @@ pub struct KeyUpdate {
     pub expires_at: Option<Option<Timestamp>>,
     /// Marks the key to sign callbacks, media streams and webhooks.
     pub signs: Option<bool>,
+    /// Lets the key act in every project.
+    pub all_projects: Option<bool>,
 }
 
 /// A partial change of [`KeyLimits`]; `None` keeps the limit, and 0 removes it.
@@ -90,6 +92,7 @@ impl KeyUpdate {
         set(&mut spec.role, self.role.as_ref());
         set(&mut spec.expires_at, self.expires_at.as_ref());
         set(&mut spec.signs, self.signs.as_ref());
+        set(&mut spec.all_projects, self.all_projects.as_ref());
         self.limits.apply_to(&mut spec.limits);
         spec
     }

@@ -46,7 +46,7 @@ pub struct ApiKeys {
 type KeysById = BTreeMap<ApiKeyId, Arc<ApiKey>>;
 
 impl ApiKeys {
-    /// The reason for rejecting a command of a project's first key that needs an admin.
+    /// The reason for rejecting a command that needs an admin, or one of the default project.
     pub const ADMIN_ONLY: &str = "admin-only";
     /// The most keys of the default project that are not revoked.
     pub const MAX: usize = 1_000;

@@ -73,6 +73,27 @@ pub(super) fn check_requester(keys: &ApiKeys, facts: &Facts) -> Result<(), Refus
     Err(refused("no-longer-admin", text))
 }
 
+/// Like [`check_requester`], for a change of a project that an editor of all projects may make too.
+pub(super) fn check_provisioner(keys: &ApiKeys, facts: &Facts) -> Result<(), Refusal> {
+    let is_editor = keys.get(&facts.actor.key).is_some_and(|key| {
+        key.spec.all_projects
+            && !key.spec.limits.denies_changes
+            && key.may_act_as(Role::Editor, facts.recorded_at)
+    });
+    if is_editor {
+        return Ok(());
+    }
+    check_requester(keys, facts)
+}
+
+/// Closing a project revokes its keys, also those of its admins, and cannot be undone.
+pub(super) fn check_may_close(keys: &ApiKeys, facts: &Facts) -> Result<(), Refusal> {
+    check_requester(keys, facts).map_err(|_| {
+        let text = "state is closed, which revokes the project's keys and needs the role admin: suspend the project, or ask an admin";
+        refused(ApiKeys::ADMIN_ONLY, text.to_owned())
+    })
+}
+
 pub(super) fn create(
     keys: &ApiKeys,
     project: ProjectId,
@@ -81,7 +102,7 @@ pub(super) fn create(
     form: ApiKeyForm,
     facts: &Facts,
 ) -> Result<KeyEvent, Refusal> {
-    check_api_key(spec)?;
+    check_api_key(spec, project)?;
     check_key_expiry(spec.expires_at, facts.recorded_at)?;
     let max = if project.is_default() {
         ApiKeys::MAX
@@ -127,7 +148,7 @@ fn update(
     if spec == stored.spec {
         return Ok(None);
     }
-    check_api_key(&spec)?;
+    check_api_key(&spec, stored.id.project())?;
     if spec.expires_at != stored.spec.expires_at {
         check_key_expiry(spec.expires_at, now)?;
     }

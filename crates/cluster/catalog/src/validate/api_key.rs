@@ -1,13 +1,22 @@
-use tandem_model::{ApiKeySpec, KeyLimits, Timestamp, TrunkId};
+use tandem_model::{ApiKeySpec, KeyLimits, ProjectId, Timestamp, TrunkId};
 
-use crate::Refusal;
+use crate::{ApiKeys, Refusal};
 
 /// The longest description, in bytes.
 const MAX_DESCRIPTION_LEN: usize = 256;
 /// The most trunks that a key can be limited to.
 const MAX_TRUNKS: usize = 100;
 
-pub(crate) fn check_api_key(spec: &ApiKeySpec) -> Result<(), Refusal> {
+pub(crate) fn check_api_key(spec: &ApiKeySpec, project: ProjectId) -> Result<(), Refusal> {
+    if spec.all_projects && !project.is_default() {
+        let text = format!(
+            "all_projects is set, but the key belongs to the project {project}: only an admin of the default project creates such a key, in that project"
+        );
+        return Err(Refusal::ApiKeys {
+            reason: ApiKeys::ADMIN_ONLY,
+            text,
+        });
+    }
     check_description(&spec.description)?;
     check_trunks(&spec.limits.trunks)?;
     check_counts(&spec.limits)

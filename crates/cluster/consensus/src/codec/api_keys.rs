@@ -61,6 +61,7 @@ fn encode_spec(spec: &ApiKeySpec) -> wire::ApiKeySpec {
         role: spec.role.to_string(),
         expires_at_unix_nanos: spec.expires_at.map(|at| at.unix_nanos),
         signs: spec.signs,
+        all_projects: spec.all_projects,
         usage: write_limits(&limits.usage),
         allowed_trunks: limits.trunks.clone(),
         deny_changes: limits.denies_changes,
@@ -78,6 +79,7 @@ fn decode_spec(spec: Option<wire::ApiKeySpec>) -> Result<ApiKeySpec, DecodeError
         role: spec.role.parse().map_err(|_| invalid("api_key.role"))?,
         expires_at: spec.expires_at_unix_nanos.map(timestamp),
         signs: spec.signs,
+        all_projects: spec.all_projects,
         limits: KeyLimits {
             usage,
             trunks: spec.allowed_trunks,

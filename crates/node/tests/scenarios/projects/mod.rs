@@ -1,5 +1,6 @@
 //! Several projects in one cluster.
 
+mod all_projects_key;
 mod application_faults;
 mod catalog_budgets;
 mod customer;

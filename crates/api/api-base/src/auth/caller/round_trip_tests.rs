@@ -16,6 +16,8 @@ samples! { s,
             key: key.map(|key| key.to_string()), project: of_key.unwrap_or_else(|| s.any()), role, video, sip,
             // The first node has chosen the project, and watches the expiry. The request's origin has the identity.
             role_by_project: Arc::default(), expires: None, identity: String::new(),
+            // Each node looks this up.
+            all_projects: false,
             // These travel beside the claims.
             forwarded_limits: None, token: ClientToken::default(),
         })
