@@ -94,6 +94,20 @@ async function raiseLimit({id}) {
   assert.deepEqual(after, {...before, limits: {...before.limits, concurrent_calls: 30}, updated_at: after.updated_at});
 }
 
+async function undoDroppedNumber({id, name, number}) {
+  const numbers = async () => String((await api("GetProject", {id})).numbers);
+  await button(`Edit ${id}`).click();
+  await field("Reserved numbers").fill("");
+  await button("Save", dialog).click();
+  await until("the dropped number", async () => (await numbers()) === "");
+  await button(`History of ${id}`).click();
+  await see(`Updated project ${name} (numbers)`);
+  await button("Undo").click();
+  await button("Roll back", dialog).click();
+  await until("the restored number", async () => (await numbers()) === number);
+  await follow("Projects");
+}
+
 async function setUpAsCustomer(customer) {
   await button("Sign out").click();
   await signIn(customer.firstKey);
@@ -186,6 +200,7 @@ async function check() {
   await connectCarrier();
   for (const customer of customers) await createProject(customer);
   await raiseLimit(customers[0]);
+  await undoDroppedNumber(customers[0]);
   for (const customer of customers) await setUpAsCustomer(customer);
   console.log("onboarded");
   await Promise.all(customers.map(takeAndPlaceCall));

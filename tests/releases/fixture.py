@@ -176,6 +176,9 @@ def add_keys(node):
     trunk = {"name": "of the customer", "numbers": ["+15105550199"], "allowed_addresses": ["192.0.2.2"]}
     ask(node, "SIP/CreateSIPInboundTrunk", {"trunk": trunk}, project_key)
     ask(node, "SIP/CreateSIPOutboundTrunk", {"trunk": {"address": "sip.example.com", "numbers": trunk["numbers"]}}, project_key)
+    rule = {"name": "of the operator", "numbers": ["+15105550194"], "rule": {"dispatch_rule_direct": {"room_name": "desk"}}}
+    numbers = {"project": "customer", "add": rule["numbers"]}
+    node.api("Admin/Apply", {"draft": {"objects": [{"dispatch_rule": rule, "in_project": "customer"}], "project_numbers": [numbers]}})
     return [(editor["key"]["id"], editor["secret"]), project_key]
 
 
