@@ -57,7 +57,7 @@ pub(crate) struct DraftService {
 struct PlannedDraft {
     own: PlannedPart,
     foreign: ForeignPlan,
-    /// Whether the draft only stores and prunes objects of its own project, so that its plan has passed all checks but the tests.
+    /// Whether the draft only stores objects of its own project, so that its plan has passed all checks but the tests.
     is_plain: bool,
     warnings: Vec<wire::Problem>,
 }
@@ -137,7 +137,7 @@ impl DraftService {
             check_leader_is_upgraded(&self.plane, "a draft with projects or deletions")?;
         }
         let caller = context.caller.clone();
-        let is_repeat = self.is_repeat(&context);
+        let is_repeat = !request.dry_run && self.is_repeat(&context);
         // Planned here to report all problems at once. The log decides the draft again, against its pending changes.
         let planned = on_blocking_thread(self, move |this| {
             this.plan(&caller, catalog, message, is_repeat)
@@ -184,8 +184,9 @@ impl DraftService {
     ) -> Result<PlannedDraft, ApiError> {
         let cluster = self.plane.cluster_catalog();
         let (own, foreign) = parts::split(draft, catalog.project_id(), cluster.projects());
-        let is_plain = foreign.is_empty() && !own.has_deletions();
+        let has_deletions = own.has_deletions();
         let own = self.planner.plan_part(catalog, &cluster, own)?;
+        let is_plain = foreign.is_empty() && !has_deletions && own.pruned == 0;
         let foreign = match ForeignPlan::new(&self.planner, caller, &cluster, &own, foreign) {
             // The other projects may have changed since the first attempt. The log answers with the result of that one.
             Err(_) if is_repeat => ForeignPlan::default(),
@@ -224,7 +225,7 @@ impl DraftService {
         }
         for id in planned.foreign.created.keys() {
             context.warnings.add(&[format!(
-                "the secret of the new project's first key is not shown: create a key with `tandem --project {id} key create`"
+                "the secret of the new project's first key is not shown: an admin can create a key with `tandem --project {id} key create`"
             )]);
         }
     }

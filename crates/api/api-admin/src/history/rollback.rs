@@ -14,7 +14,6 @@ use tandem_catalog::{
 };
 use tandem_control_plane::JournalError;
 use tandem_control_plane::history::{Entry, Filter, History, ObjectKey, ObjectKind};
-use tandem_dispatch::policy_tests::check_change;
 use tandem_model::{ProjectId, ProjectScope, ProjectState, Revision};
 use tandem_wire::admin as wire;
 
@@ -91,13 +90,16 @@ impl HistoryService {
         let cluster = self.plane.cluster_catalog();
         let catalog = cluster.view_or_closed(self.plane.project()).redacted();
         check_expected(&catalog, context.expected_revision)?;
+        let command = Command::Rollback(rollback.clone());
         self.plane
             .vault()
             .resealing(cluster.rotations(), &catalog, |resealing| {
                 resealing.rollback(&mut rollback)
             });
         let plan = rollback.plan(&catalog, tandem_telemetry::now())?;
-        check_change(&self.plane.routing(), &catalog, &plan.events)?;
+        // The log also checks the required tests, and the projects to which a trunk is lent.
+        self.plane
+            .dry_run(&cluster, &command, context.expected_revision)?;
         context.warnings.add(
             &self
                 .warnings
