@@ -7,11 +7,12 @@ use std::sync::Arc;
 use sha2::{Digest, Sha256};
 use tandem_catalog::{
     Actor, ClusterCatalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
-    ProjectCommand, ProjectEvent, RoutingRuleUpdate, Transaction, events_of_command, rule_targets,
+    ProjectCommand, ProjectEdit, ProjectEvent, RoutingRuleUpdate, Transaction, events_of_command,
+    rule_targets,
 };
 use tandem_model::{
-    Account, AccountSpec, Auth, DispatchRule, EventId, RuleDirection, SealedPin, WebhookId,
-    WebhookSpec,
+    Account, AccountSpec, Auth, DispatchRule, EventId, Project, RuleDirection, SealedPin,
+    WebhookId, WebhookSpec,
 };
 
 use crate::Vault;
@@ -141,9 +142,16 @@ fn is_transaction(vault: &Vault, transaction: &Transaction, recorded: &Envelope)
         command.is_some_and(|command| may_have_led_to(vault, command, &recorded.part(project)))
     };
     let has_own_objects = events().any(|event| event.object_id().is_some());
+    let is_edited = |project: &Project| match transaction.projects.get(&project.id) {
+        Some(ProjectEdit::Create(change, _) | ProjectEdit::Update(change)) => {
+            change.applied_to(&project.spec) == project.spec
+        }
+        Some(ProjectEdit::Rollback(_)) => true,
+        None => false,
+    };
     events()
         .filter_map(Event::project)
-        .all(|project| transaction.projects.contains_key(&project.id))
+        .all(|project| is_edited(project))
         && recorded.other_projects().into_iter().all(is_part)
         && (!has_own_objects || may_have_led_to(vault, &transaction.own, recorded))
 }
