@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 const WINDOW: Duration = Duration::from_millis(20);
 /// From this many datagrams in a window on, the thread is busy. That is 200 forwarded calls a second.
 const BUSY_DATAGRAMS: usize = 24;
-/// The pause of a busy thread that has nothing left to read. Twice as much saves only 2 % more.
+/// The pause of a busy thread that has nothing left to read.
 const PAUSE: Duration = Duration::from_millis(5);
 
 /// Lets datagrams collect while the thread is busy, as a network card does with its interrupts. Waking up costs more than
