@@ -10,6 +10,7 @@ use tandem_wire::admin as wire;
 use tandem_wire::admin::change_event::Kind;
 
 use crate::audit_to_wire::{audit_entry, history_compacted, tokens_revoked};
+use crate::guards_to_wire::guard_change;
 use crate::join_tokens::to_wire::join_change;
 use crate::keys;
 use crate::regions::country_route;
@@ -70,6 +71,7 @@ fn kind(writer: &Writer<'_>, event: &Event) -> Kind {
         Event::InProject(_, local) => kind(writer, local),
         Event::Project(event) => Kind::Project(project_change(event)),
         Event::HistoryCompacted(event) => Kind::HistoryCompacted(history_compacted(event.cut)),
+        Event::Guard(event) => Kind::Guard(guard_change(event)),
         Event::Audited(entry) => Kind::Audited(audit_entry(entry)),
         Event::ApiKey(event) => keys::to_wire::event(event),
         Event::PolicyTestsSet(tests) => Kind::PolicyTestsSet(wire::PolicyTests {
@@ -109,6 +111,7 @@ pub(crate) fn policy_test(test: &PolicyTest) -> wire::PolicyTest {
             private: test.is_private,
             at: test.at.map(timestamp),
             keys: test.keys.to_string(),
+            region: test.region.iter().map(ToString::to_string).collect(),
         }),
         expect: Some(wire::PolicyExpectation {
             verdict: test.expect.verdict.to_string(),

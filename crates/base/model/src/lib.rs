@@ -51,6 +51,7 @@ mod role;
 mod room;
 mod route;
 mod route_set;
+mod routing_key;
 mod rule;
 mod rule_attributes;
 mod rule_destination;
@@ -59,6 +60,7 @@ mod secret;
 mod signing_key;
 mod socket_url;
 mod speech_limits;
+mod split;
 mod text;
 mod time;
 mod timeline;
@@ -68,7 +70,6 @@ mod url_attribute;
 mod usage_limits;
 mod vault_key;
 mod webhook;
-mod weights;
 
 pub use self::opening_hours::{InvalidHours, OpeningHours};
 pub use account::{Account, AccountOptions, AccountSpec};
@@ -117,7 +118,7 @@ pub use policy::{
     ACCOUNTS_TRUNK, AgentPolicy, AnsweredBy, BranchRole, Fallback, HeaderPolicy, HoursPolicy,
     HttpMethod, InheritedFields, MachineDetection, MachinePolicy, MenuPolicy, MenuPrompt,
     NotInherited, RingPolicy, RingStrategy, RoutingPolicy, StatusEvent, StreamFormat, StreamSides,
-    StreamSpec, VoicePolicy, WaitPolicy, WeightedAgent, attribute_errors, combine_fields,
+    StreamSpec, VoicePolicy, WaitPolicy, attribute_errors, combine_fields,
 };
 pub use policy_test::{Expectation, PolicyTest};
 pub use profile::{
@@ -139,6 +140,7 @@ pub use route::{CountryRoute, CountryRouteSpec, Destination, RoutePolicy};
 pub use route_set::{
     FailoverPolicy, InvalidFailoverStatus, PrefixRoute, RouteSet, RouteSetSpec, RouteTarget,
 };
+pub use routing_key::{ObjectKey, RoutingEvent, RoutingKey};
 pub use rule::{
     AgentSplitTarget, DispatchRule, DispatchRuleSpec, RoomOptions, RuleKind, RuleScope,
 };
@@ -149,6 +151,7 @@ pub use secret::{Pin, PinInput, PinTag, Sealed, SealedPin};
 pub use signing_key::SigningKey;
 pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use speech_limits::{ServerAccess, SpeechLimits, SpeechUsage};
+pub use split::{InvalidSplit, Share, Split};
 pub use text::{Attributes, Headers};
 pub use time::{parse_day, parse_rfc3339, start_of_day};
 pub use timeline::{ApplicationStep, Digits, StepError, StepKind};

@@ -1,6 +1,6 @@
 use std::net::IpAddr;
 
-use crate::{PhoneNumber, PinInput, Timestamp};
+use crate::{PhoneNumber, PinInput, Region, Timestamp};
 
 /// An inbound call, and the routing that it must get.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,6 +23,8 @@ pub struct PolicyTest {
     pub at: Option<Timestamp>,
     /// The keys that the caller presses, one for each menu.
     pub keys: Box<str>,
+    /// The region of the call's gateway. Without it, shares that are limited to a region do not apply.
+    pub region: Option<Region>,
     /// The routing that passes the test.
     pub expect: Expectation,
 }

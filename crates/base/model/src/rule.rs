@@ -1,4 +1,3 @@
-use crate::weights::choose_by_weight;
 use crate::{
     AgentDispatch, DispatchRuleId, MediaConfig, MediaEncryption, PhoneNumber, Residency,
     RoomConfig, RoomName, RuleAttributes, RuleDirection, RuleOptions, SealedPin, Stamps, TrunkId,
@@ -135,7 +134,7 @@ impl DispatchRuleSpec {
     pub fn chooses_agent(&self) -> bool {
         let routing = self.attributes.routing_policy();
         !self.room.agent_split.is_empty()
-            || routing.is_some_and(|routing| !routing.agents.is_empty())
+            || routing.is_some_and(|routing| !routing.agents.shares().is_empty())
     }
 }
 
@@ -244,11 +243,5 @@ impl RoomOptions {
                 ..kept.cloned().unwrap_or_default()
             }
         }));
-    }
-
-    /// The agent of [`Self::agent_split`] for a random number. `None` without a split.
-    #[must_use]
-    pub fn choose_agent(&self, random: u64) -> Option<&AgentDispatch> {
-        Some(&choose_by_weight(&self.agent_split, |target| target.weight, random)?.agent)
     }
 }

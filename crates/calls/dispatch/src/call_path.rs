@@ -8,13 +8,17 @@ use std::sync::Arc;
 
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{
-    DispatchRule, Fallback, IdSuffix, InboundTrunk, PinInput, ReasonCode, RoutingPolicy, RuleExit,
-    RuleHop, Timestamp, attribute,
+    CallId, DestinationKind, DispatchRule, Fallback, IdSuffix, InboundTrunk, PinInput, ReasonCode,
+    Region, RoutingPolicy, RuleDestination, RuleExit, RuleHop, Timestamp, attribute,
 };
 use tandem_twiml::MENU_ATTEMPTS;
 
 use crate::entry::asks_for_recording;
-use crate::{Attempt, Refusal, can_share_room, has_unique_room, next_rule, residency, room_name};
+use crate::split::rule_shares;
+use crate::{
+    Attempt, Refusal, SplitCall, can_share_room, has_unique_room, next_rule, residency, room_name,
+    with_chosen_agent,
+};
 
 /// The time by which the opening hours of rules are read.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
@@ -34,6 +38,12 @@ pub struct CallPathInput {
     time: CallTime,
     /// The exits that do not follow from the rules, in their order: the choices in menus, and the fallbacks.
     exits: Vec<RuleExit>,
+    /// The region of the call's gateway.
+    region: Option<Region>,
+    /// Known only for a past call.
+    call_id: Option<CallId>,
+    /// The side that the call takes at each split where chance would decide. Later ones take their first side.
+    sides: Vec<usize>,
 }
 
 /// The rules that a call passes, and what happens to it at the last one.
@@ -47,6 +57,11 @@ pub struct CallPath {
     /// The rule that has named the call's room.
     room_rule: Option<Arc<DispatchRule>>,
     time: CallTime,
+    region: Option<Region>,
+    /// The number of sides of each split where chance would decide.
+    side_counts: Vec<usize>,
+    /// The one of the last rule's weighted agents that the call gets. Unknown if chance decides, and for a retraced call.
+    chosen_agent: Option<Box<str>>,
     stop: Option<Stop>,
 }
 
@@ -92,6 +107,7 @@ impl CallPathInput {
         Self {
             time,
             exits: keys.chars().map(RuleExit::Key).collect(),
+            ..Self::default()
         }
     }
 
@@ -108,6 +124,44 @@ impl CallPathInput {
         Self {
             time: CallTime::At(started),
             exits,
+            ..Self::default()
+        }
+    }
+
+    /// The call arrives at a gateway in this region, which decides on the shares of splits.
+    #[must_use]
+    pub fn in_region(self, region: Option<Region>) -> Self {
+        Self { region, ..self }
+    }
+
+    /// The id of a past call, which has chosen its sides if its number was withheld.
+    #[must_use]
+    pub fn with_call_id(self, id: CallId) -> Self {
+        Self {
+            call_id: Some(id),
+            ..self
+        }
+    }
+
+    /// The input for the next of all paths that chance could give the call. `path` is that of this input. `None` after
+    /// the last one.
+    pub(crate) fn next_sides(mut self, path: &CallPath) -> Option<Self> {
+        self.sides.resize(path.side_counts.len(), 0);
+        let last = self
+            .sides
+            .iter()
+            .zip(&path.side_counts)
+            .rposition(|(side, count)| side + 1 < *count)?;
+        self.sides.truncate(last + 1);
+        self.sides[last] += 1;
+        Some(self)
+    }
+
+    fn split_call<'a>(&'a self, call: &Attempt<'a>) -> SplitCall<'a> {
+        SplitCall {
+            caller: call.caller,
+            id: self.call_id.as_ref(),
+            region: self.region.as_ref(),
         }
     }
 
@@ -127,6 +181,34 @@ impl CallPath {
     #[must_use]
     pub fn last_rule(&self) -> &Arc<DispatchRule> {
         self.rules.last().expect("a path begins with a rule")
+    }
+
+    /// All rules of the path, each with the settings that it has inherited.
+    #[must_use]
+    pub fn rules(&self) -> &[Arc<DispatchRule>] {
+        &self.rules
+    }
+
+    /// The destination of the last rule, with the agent that a split gives this caller. `None` if the call does not get there.
+    #[must_use]
+    pub fn destination(&self) -> Option<RuleDestination> {
+        let is_reached = self.stop.is_none_or(|stop| {
+            matches!(stop, Stop::Rejection { reason, .. } if reason == ReasonCode::RefusedByRule)
+        });
+        let of_rule = RuleDestination::from_rule(&self.last_rule().spec);
+        let chosen = self
+            .chosen_agent()
+            .filter(|_| of_rule.kind() == DestinationKind::Agent)
+            .map(|name| RuleDestination::new(DestinationKind::Agent, name));
+        is_reached.then(|| chosen.unwrap_or(of_rule))
+    }
+
+    pub(crate) fn chosen_agent(&self) -> Option<&str> {
+        self.chosen_agent.as_deref()
+    }
+
+    pub(crate) fn region(&self) -> Option<&Region> {
+        self.region.as_ref()
     }
 
     /// The rule that has named the call's room. It is an earlier one than the last if the call has kept its room.
@@ -195,6 +277,9 @@ impl<'a> CallPathFinder<'a> {
             last_target: None,
             room_rule: None,
             time,
+            region: None,
+            side_counts: Vec::new(),
+            chosen_agent: None,
             stop: None,
         };
         Self {
@@ -207,7 +292,11 @@ impl<'a> CallPathFinder<'a> {
 
     /// The path that the rules give the call.
     pub(crate) fn follow(mut self, input: &CallPathInput) -> CallPath {
+        self.path.region.clone_from(&input.region);
         self.path.stop = self.walk(input).and_then(|()| self.arrive()).err();
+        if self.path.stop.is_none() {
+            self.choose_agent(input);
+        }
         self.path
     }
 
@@ -237,10 +326,42 @@ impl<'a> CallPathFinder<'a> {
         while let Some(exit) = self.next_exit(&mut pending)?
             && let Some(target) = self.rule().spec.target(exit).cloned()
         {
-            self.leave(exit, target).map_err(Stop::from_reason)?;
+            self.choose_target(target, input)
+                .and_then(|target| self.leave(exit, target))
+                .map_err(Stop::from_reason)?;
             self.check_pin()?;
         }
         Ok(())
+    }
+
+    /// Like [`choose_target`](crate::choose_target), but the input decides where chance would.
+    fn choose_target(
+        &mut self,
+        target: Fallback,
+        input: &CallPathInput,
+    ) -> Result<Fallback, ReasonCode> {
+        let call = input.split_call(self.call);
+        let Some(shares) = rule_shares(self.catalog, &target, call.region)? else {
+            return Ok(target);
+        };
+        let index = call.choose(self.rule(), &shares).unwrap_or_else(|| {
+            let side = input.sides.get(self.path.side_counts.len());
+            self.path.side_counts.push(shares.len());
+            side.copied().unwrap_or_default()
+        });
+        let (id, _) = shares.get(index).ok_or(ReasonCode::UnknownTarget)?;
+        Ok(Fallback::Rule((*id).into()))
+    }
+
+    fn choose_agent(&mut self, input: &CallPathInput) {
+        let call = input.split_call(self.call);
+        if let Some(rule) = self.path.rules.last_mut()
+            && let Some(chosen) = with_chosen_agent(rule, call, None)
+        {
+            let first = chosen.spec.room.agent_names().into_iter().next();
+            self.path.chosen_agent = first.map(Box::from);
+            *rule = Arc::new(chosen);
+        }
     }
 
     /// A live call is checked before its hours are, and no target can forward to the dialled number.

@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{
-    DispatchRule, Fallback, MediaEncryption, ReasonCode, RoomConfig, RuleAttributes, RuleHop,
-    attribute,
+    DispatchRule, Fallback, HeaderRules, MediaEncryption, ReasonCode, RoomConfig, RuleAttributes,
+    RuleHop, attribute,
 };
 
 use crate::{has_unique_room, merged_media};
@@ -19,10 +19,10 @@ const STATUS_CALLBACK: [&str; 3] = [
     attribute::VOICE_STATUS_EVENTS,
 ];
 
-/// The rule of a call that leaves `former` for `target`.
+/// The rule of a call that leaves `former` for `target`. For a split, pass the result of [`choose_target`](crate::choose_target).
 ///
 /// Another rule keeps what `former` has decided about the call as a whole: its regions, its hidden number, its recording,
-/// its media and its mapping of headers. It also gets the status callback of `former`, and its attributes that are no
+/// its media and its mapping of headers, to which it adds its own. It also gets the status callback of `former`, and its attributes that are no
 /// settings of Tandem, unless it has its own. If it requires encryption, it still does. Any other target gives a copy of `former` with that destination.
 ///
 /// # Errors
@@ -49,7 +49,7 @@ pub fn next_rule(
     let mut next = DispatchRule::clone(stored);
     let spec = &mut next.spec;
     spec.hide_phone_number |= former.spec.hide_phone_number;
-    // The codecs and the encryption have been negotiated, and the headers of the INVITE have been read.
+    // The codecs and the encryption have been negotiated.
     spec.media.clone_from(&former.spec.media);
     spec.media_encryption = former.spec.media_encryption;
     if requires_encryption(stored) {
@@ -59,7 +59,7 @@ pub fn next_rule(
     let mut options = spec.options.take().unwrap_or_default();
     options.residency = residency;
     options.recording |= of_former.recording;
-    options.headers = of_former.headers;
+    options.headers = merged_headers(of_former.headers, std::mem::take(&mut options.headers));
     spec.options = options.boxed();
     inherit_attributes(&mut spec.attributes, &former.spec.attributes);
     Ok(Arc::new(next))
@@ -115,6 +115,16 @@ fn room_settings(rule: &DispatchRule) -> RoomConfig {
             .cloned()
             .unwrap_or_default()
     }
+}
+
+fn merged_headers(mut inherited: HeaderRules, own: HeaderRules) -> HeaderRules {
+    inherited.include = inherited.include.max(own.include);
+    // If two headers are mapped to one attribute, that of the target must win, whatever the order of their names.
+    inherited
+        .to_attributes
+        .retain(|_, name| own.to_attributes.values().all(|other| other != name));
+    inherited.to_attributes.extend(own.to_attributes);
+    inherited
 }
 
 fn inherit_attributes(own: &mut RuleAttributes, former: &RuleAttributes) {

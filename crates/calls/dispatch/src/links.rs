@@ -4,7 +4,7 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use tandem_catalog::{ProjectCatalog, rule_targets};
+use tandem_catalog::{ProjectCatalog, written_targets};
 use tandem_model::{DispatchRule, Fallback, RuleDestination, RuleExit, Timestamp, attribute};
 
 use crate::CallPath;
@@ -16,6 +16,8 @@ pub struct RuleLink<'a> {
     exit: RuleExit,
     target: Fallback,
     next_rule: Option<&'a DispatchRule>,
+    /// The callers that take the link, if it is one side of a split.
+    share: Option<String>,
 }
 
 /// The links from one rule on, breadth first. Those of each rule are listed once, so it ends even if the rules have a loop.
@@ -60,9 +62,17 @@ impl<'a> RuleLink<'a> {
         self.exit == RuleExit::Closed && self.rule.spec.target_while_closed(at).is_some()
     }
 
-    /// The calls that take the link, in a few words, such as `key 1` or `after 1m`.
+    /// The calls that take the link, in a few words, such as `key 1` or `after 1m: 10% of callers`.
     #[must_use]
     pub fn condition(&self) -> String {
+        match &self.share {
+            None => self.exit_condition(),
+            Some(share) if self.exit == RuleExit::Forward => share.clone(),
+            Some(share) => format!("{}: {share}", self.exit_condition()),
+        }
+    }
+
+    fn exit_condition(&self) -> String {
         match self.exit {
             RuleExit::Closed => closed_condition(self.rule),
             RuleExit::Forward => "always".to_owned(),
@@ -134,19 +144,33 @@ fn own_links<'a>(
         .exits()
         .filter(|(exit, target)| *exit != RuleExit::Forward || target.rule().is_some())
         .map(|(exit, target)| (exit, target.clone()));
-    let of_twiml = rule_targets(&rule.spec)
+    let of_twiml = written_targets(&rule.spec)
         .into_iter()
         .filter(|(exit, _)| *exit == RuleExit::Twiml)
         .map(|(exit, name)| (exit, Fallback::Rule(name)));
-    of_policies.chain(of_twiml).map(move |(exit, target)| {
-        let next_rule = target
-            .rule()
-            .and_then(|name| catalog.target_rule(name).ok());
-        RuleLink {
+    of_policies.chain(of_twiml).flat_map(move |(exit, target)| {
+        let link = |target: Fallback, share: Option<String>| RuleLink {
             rule,
             exit,
-            next_rule: next_rule.map(AsRef::as_ref),
+            next_rule: target
+                .rule()
+                .and_then(|name| catalog.target_rule(name).ok())
+                .map(AsRef::as_ref),
             target,
+            share,
+        };
+        match target.rule().and_then(|text| catalog.target_split(text)) {
+            None => vec![link(target, None)],
+            Some(split) => split
+                .names()
+                .into_iter()
+                .map(|name| {
+                    link(
+                        Fallback::Rule(name.into()),
+                        Some(split.describe_share(name)),
+                    )
+                })
+                .collect(),
         }
     })
 }

@@ -10,6 +10,9 @@ use crate::{Attempt, CallPath, CallPathInput, CallTime, Routed, Routing};
 /// The maximum number of failed tests that a refusal describes.
 const MAX_DESCRIBED: usize = 5;
 
+/// The most paths that are tried for one test. The leader runs all required tests for each change.
+const MAX_PATHS: usize = 64;
+
 /// The verdicts that a test can expect.
 pub const VERDICTS: [&str; 14] = [
     "enter",
@@ -43,13 +46,31 @@ pub fn attempt(test: &PolicyTest) -> Attempt<'_> {
 }
 
 /// Routes the call of a test. Also returns a text for each unmet expectation.
+///
+/// A caller without a number may get any side of a split, so such a test must pass on all of them. The first path that fails is returned.
 #[must_use]
 pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
     // An operator must be able to close a rule by hand, whatever tests are required.
     let time = test.at.map_or(CallTime::WhileOpen, CallTime::ByHours);
-    let input = CallPathInput::from_keys(time, &test.keys);
-    let routed = routing.route(&attempt(test), &input, |_| test.is_authenticated);
-    let expect = &test.expect;
+    let mut input = CallPathInput::from_keys(time, &test.keys).in_region(test.region.clone());
+    let mut tried = 0;
+    loop {
+        let routed = routing.route(&attempt(test), &input, |_| test.is_authenticated);
+        let failures = unmet(&test.expect, &routed);
+        let next = routed.path().and_then(|path| input.next_sides(path));
+        let Some(next) = next.filter(|_| failures.is_empty()) else {
+            return (routed, failures);
+        };
+        tried += 1;
+        if tried == MAX_PATHS {
+            let text = format!("splits give this call more than {MAX_PATHS} paths: set call.from");
+            return (routed, vec![text]);
+        }
+        input = next;
+    }
+}
+
+fn unmet(expect: &Expectation, routed: &Routed) -> Vec<String> {
     let mut failures = Vec::new();
     let mut fail = |field: &str, expected: &str, actual: Option<&str>| {
         if !expected.is_empty() {
@@ -96,7 +117,7 @@ pub fn run(routing: &Routing, test: &PolicyTest) -> (Routed, Vec<String>) {
         let actual = path.map(|path| path.target().to_string());
         fail("target", &expect.target, actual.as_deref());
     }
-    (routed, failures)
+    failures
 }
 
 /// Whether a text names the last target of a path. It may name a rule by its id.

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use jiff::Timestamp;
 use tandem_wire::admin::{Candidate, ExplainRequest, ExplainResponse};
 
-use super::call_path::{hop_table, link_table, targets};
+use super::call_path::{destination, hop_table, link_table, targets};
 use crate::CliError;
 use crate::age::{parse_instant, to_timestamp};
 use crate::args::Common;
@@ -36,7 +36,7 @@ pub(super) const SHOWN_APART: [&str; 7] = [
 ];
 
 /// The options that describe the call of a dry run.
-const DRY_RUN: [&str; 12] = [
+const DRY_RUN: [&str; 13] = [
     "request_uri",
     "account",
     "from",
@@ -46,6 +46,7 @@ const DRY_RUN: [&str; 12] = [
     "pin",
     "at",
     "keys",
+    "region",
     "authenticated",
     "revision",
     "files",
@@ -87,6 +88,9 @@ pub struct ExplainArgs {
     /// Keys that the caller presses, one for each menu, such as 21
     #[arg(long)]
     keys: Option<String>,
+    /// Region of the gateway that gets the call, for splits [default: that of the node which answers]
+    #[arg(long)]
+    region: Option<String>,
     /// Assume that the caller has sent the trunk's credentials
     #[arg(long)]
     authenticated: bool,
@@ -116,6 +120,7 @@ pub(crate) fn run(args: &ExplainArgs, out: &mut dyn Write) -> Result<(), CliErro
         pin: args.pin.clone(),
         at: args.at.map(to_timestamp),
         keys: args.keys.clone().unwrap_or_default(),
+        region: args.region.clone().unwrap_or_default(),
         authenticated: args.authenticated,
         revision: args.revision,
         draft: None,
@@ -151,6 +156,12 @@ pub(crate) fn render(response: &Received<ExplainResponse>) -> String {
     let mut facts = response.json_without(&SHOWN_APART);
     if let Some((shown, now)) = facts.pointer_mut("/now/path").zip(response.now.as_ref()) {
         *shown = targets(&now.path).into();
+    }
+    if let Some((shown, now)) = facts
+        .pointer_mut("/now/destination")
+        .zip(response.now.as_ref())
+    {
+        *shown = destination(now.destination.as_ref()).into();
     }
     let mut text = record(&facts);
     text += &hop_table(&response.path);

@@ -5,7 +5,7 @@ use std::io::Write;
 use jiff::Timestamp;
 use tandem_wire::admin::{CallRouting, ChangedCall, WhatIfRequest, WhatIfResponse};
 
-use super::call_path::targets;
+use super::call_path::{destination, targets};
 use crate::CliError;
 use crate::age::{parse_time, to_timestamp};
 use crate::args::Common;
@@ -35,6 +35,8 @@ const COLUMNS: &[Column<ChangedCall>] = &[
 const PROJECT: Column<ChangedCall> = ("PROJECT", |call| Cell::text(&call.project));
 /// Shown only if the path of a listed call would change.
 const PATH: Column<ChangedCall> = ("PATH", path_change);
+/// Shown only if the destination of a listed call would change.
+const DESTINATION: Column<ChangedCall> = ("DESTINATION", destination_change);
 const WIDE: &[Column<ChangedCall>] = &[
     ("RULE", |call| {
         change(call, |routing| vec![&routing.rule_name, &routing.rule_id])
@@ -123,6 +125,9 @@ fn render(report: &WhatIfResponse, output: &Output) -> String {
     if calls.iter().any(changes_path) {
         columns.push(PATH);
     }
+    if calls.iter().any(changes_destination) {
+        columns.push(DESTINATION);
+    }
     let mut text = format!("{}\n{summary}", output.table(&columns, WIDE, calls));
     if *changed as usize != calls.len() {
         text += &format!(
@@ -162,6 +167,28 @@ fn path_change(call: &ChangedCall) -> Cell {
         .count();
     let [before, after] = [before, after].map(|path| targets(&path[common..]));
     Cell::text(&format!("{} → {}", label(&[&before]), label(&[&after])))
+}
+
+fn changes_destination(call: &ChangedCall) -> bool {
+    call.changes.iter().any(|change| change == "destination")
+}
+
+/// Leaves out prompts and documents, so that the cell has room for both sides.
+fn destination_change(call: &ChangedCall) -> Cell {
+    let [before, after] = [&call.before, &call.after].map(|routing| {
+        match routing.as_ref().and_then(|one| one.destination.as_ref()) {
+            Some(to) if to.kind == "menu" || to.target.trim_start().starts_with('<') => {
+                to.kind.clone()
+            }
+            Some(to) => destination(Some(to)),
+            None => "-".to_owned(),
+        }
+    });
+    if before == after && !changes_destination(call) {
+        Cell::text(&after)
+    } else {
+        Cell::text(&format!("{before} → {after}"))
+    }
 }
 
 fn label<'a>(texts: &[&'a str]) -> &'a str {

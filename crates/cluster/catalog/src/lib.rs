@@ -18,6 +18,7 @@ mod decide;
 mod delta_chains;
 mod draft;
 mod event;
+mod guards;
 mod hash_index;
 mod home_country;
 pub mod joining;
@@ -59,7 +60,7 @@ pub use catalog::cluster::ClusterCatalog;
 pub use catalog::lookup::{Property, is_broad};
 pub use catalog::names::NamedKind;
 pub use catalog::projects::Projects;
-pub use catalog::targets::{InvalidTarget, rule_targets, twiml_targets};
+pub use catalog::targets::{InvalidTarget, rule_targets, twiml_targets, written_targets};
 pub use change::Change;
 pub use command::{
     Command, DispatchRuleUpdate, InboundTrunkUpdate, OutboundTrunkUpdate, RoutingRuleUpdate,
@@ -72,6 +73,9 @@ pub use decide::{
 pub use delta_chains::DeltaChains;
 pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};
+pub use guards::{
+    Guard, GuardCalls, GuardConclusion, GuardEvent, GuardOutcome, GuardTerms, GuardVerdict, Guards,
+};
 pub use list_change::ListChange;
 pub use listed_numbers::{ListedNumbers, Listing};
 pub use log_usage::{DailyWrites, LogUsage};

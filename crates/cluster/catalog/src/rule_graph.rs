@@ -9,13 +9,13 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use tandem_model::{
-    DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleAttributes, RuleExit, Timestamp,
-    UrlAttribute,
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleAttributes, RuleExit, Split,
+    Timestamp, UrlAttribute,
 };
 
 use crate::object::stamps;
 use crate::route_graph::in_use;
-use crate::{Event, InvalidTarget, Object, ProjectCatalog, Refusal, rule_targets};
+use crate::{Event, InvalidTarget, Object, ProjectCatalog, Refusal, rule_targets, written_targets};
 
 const FIELD: &str = "dispatch_rule.attributes";
 /// The most rules of a loop that its refusal names.
@@ -164,7 +164,7 @@ fn follow_name(
     after
         .referrers(former)
         .filter_map(|referrer| {
-            let spec = with_renamed_target(&referrer.spec, old, renamed.target_name());
+            let spec = with_renamed_target(after, &referrer.spec, old, renamed);
             (spec != referrer.spec).then(|| DispatchRule {
                 id: referrer.id.clone(),
                 stamps: stamps(Some(referrer.stamps), now),
@@ -175,13 +175,44 @@ fn follow_name(
         .collect()
 }
 
-fn with_renamed_target(spec: &DispatchRuleSpec, old: &str, new: &str) -> DispatchRuleSpec {
+/// The text after `rule:` with the new name of a rule. `None` if the text does not have the old one.
+fn renamed_text(
+    after: &ProjectCatalog,
+    text: &str,
+    old: &str,
+    renamed: &DispatchRule,
+) -> Option<String> {
+    let new = renamed.target_name();
+    if text == old {
+        return Some(new.to_owned());
+    }
+    let split = after
+        .target_split(text)
+        .filter(|split| split.names().contains(&old))?;
+    // A comma would end the share.
+    let new = if new.contains(',') {
+        renamed.id.as_str()
+    } else {
+        new
+    };
+    Some(split.renamed(old, new).to_string())
+}
+
+fn with_renamed_target(
+    after: &ProjectCatalog,
+    spec: &DispatchRuleSpec,
+    old: &str,
+    renamed: &DispatchRule,
+) -> DispatchRuleSpec {
     let mut attributes = spec.attributes.to_map();
-    for (exit, _) in rule_targets(spec).iter().filter(|(_, name)| &**name == old) {
+    for (exit, text) in written_targets(spec) {
+        let Some(new) = renamed_text(after, &text, old, renamed) else {
+            continue;
+        };
         let Some(value) = attributes.get_mut(&*exit.attribute()) else {
             continue;
         };
-        if *exit != RuleExit::Twiml {
+        if exit != RuleExit::Twiml {
             *value = Fallback::Rule(new.into()).to_string().into();
         } else if !spec
             .attributes
@@ -189,7 +220,7 @@ fn with_renamed_target(spec: &DispatchRuleSpec, old: &str, new: &str) -> Dispatc
             .contains_key(&UrlAttribute::Twiml)
         {
             // Calls run the encrypted copy of a document with tokens, which cannot be changed here. The rename is then refused.
-            *value = tandem_twiml::rename_rule(value, old, new).into();
+            *value = tandem_twiml::rename_rule(value, &text, &new).into();
         }
     }
     let sealed_urls = spec.attributes.sealed_urls().clone();
@@ -207,8 +238,9 @@ fn check_deletion(after: &ProjectCatalog, deleted: &DispatchRule) -> Result<(), 
     after
         .referrers(deleted)
         .find(|rule| {
-            rule_targets(&rule.spec)
+            written_targets(&rule.spec)
                 .iter()
+                .chain(&after.targets_of(&rule.spec))
                 .any(|(_, name)| is_dangling(name))
         })
         .map_or(Ok(()), |user| {
@@ -223,7 +255,7 @@ pub(crate) fn check_drafted(
     after: &ProjectCatalog,
     rule: &DispatchRule,
 ) -> Result<(), Refusal> {
-    for (exit, name) in rule_targets(&rule.spec) {
+    for (exit, name) in after.targets_of(&rule.spec) {
         if after.target_rule(&name) == Err(InvalidTarget::Missing)
             && let Ok(former) = before.target_rule(&name)
         {
@@ -243,10 +275,16 @@ pub(crate) fn check_drafted(
 }
 
 fn check_targets(after: &ProjectCatalog, rule: &DispatchRule) -> Result<(), Refusal> {
-    for (exit, name) in rule_targets(&rule.spec) {
-        if let Err(error) = after.target_rule(&name) {
-            return Err(target_refusal(rule, exit, &name, error));
-        }
+    for (exit, name) in after.targets_of(&rule.spec) {
+        let Err(error) = after.target_rule(&name) else {
+            continue;
+        };
+        let may_be_split = error == InvalidTarget::Missing && name.contains(['=', ',']);
+        let cause = match Split::from_target(&name).err().filter(|_| may_be_split) {
+            Some(remedy) => format!("that is neither a rule nor a valid split: {remedy}"),
+            None => error.to_string(),
+        };
+        return Err(target_refusal(rule, exit, &name, cause));
     }
     Ok(())
 }
@@ -313,11 +351,13 @@ fn check_loops(
 }
 
 /// The rules that a call reaches from this one while its caller does nothing. Keys and PINs are actions of the caller.
+/// Every share of a split counts, whatever its weight and its region.
 fn automatic_steps<'a>(
     catalog: &'a ProjectCatalog,
     rule: &DispatchRule,
 ) -> Vec<(RuleExit, &'a DispatchRule)> {
-    rule_targets(&rule.spec)
+    catalog
+        .targets_of(&rule.spec)
         .into_iter()
         .filter(|(exit, _)| !matches!(exit, RuleExit::Key(_)))
         .filter_map(|(exit, name)| Some((exit, &**catalog.target_rule(&name).ok()?)))

@@ -54,7 +54,10 @@ const ATTRIBUTE_SETTINGS: [&str; 16] = [
 ];
 
 /// States that need no new field, and that an earlier release would fold differently: the key, and the name in errors.
-const MEANINGS: [(&str, &str); 1] = [("shared-numbers", "InboundTrunk.numbers_of_several_trunks")];
+const MEANINGS: [(&str, &str); 2] = [
+    ("shared-numbers", "InboundTrunk.numbers_of_several_trunks"),
+    ("splits", "Rule.split_target"),
+];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.
 #[test]

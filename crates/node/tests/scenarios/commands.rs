@@ -8,6 +8,7 @@ mod import;
 mod names;
 mod route_sets;
 mod safeguards;
+mod splits;
 mod targets;
 mod warnings;
 

@@ -25,7 +25,7 @@ samples! { s,
         WebhookCreated(s.any()), WebhookUpdated(s.any()), WebhookDeleted(s.any()), WebhookKeySet(s.any()),
         CountryRouteSet(s.any()), CountryRouteDeleted(s.any()), PolicyTestsSet(s.any()), Trust(s.any()),
         Joining(s.any()), Vault(s.any()), Audited(s.any()), ApiKey(s.any()), TokensRevoked(s.any()),
-        Project(s.any()), HistoryCompacted(s.any()),
+        Project(s.any()), HistoryCompacted(s.any()), Guard(s.any()),
         InProject(ProjectId::from_random(s.within(1..u128::MAX)), Box::new(Event::DispatchRuleCreated(s.any()))),
     }
 
@@ -37,7 +37,7 @@ samples! { s,
     struct WebhookSpec { url, sealed_url, events: s.list(|s| s.pick(WebhookEvent::ALL)) }
     struct WebhookKey { public, private, created_at }
     type Arc<[PolicyTest]> = s.list(PolicyTest::sample);
-    struct PolicyTest { name, from, to, source, pin, is_authenticated, is_private, at, keys, expect }
+    struct PolicyTest { name, from, to, source, pin, is_authenticated, is_private, at, keys, region, expect }
     struct Expectation { verdict, status: status(s), trunk, rule, room, target }
 
     enum KeyEvent { Created(s.any()), Updated { key, before }, Revoked(s.any()) }
@@ -51,6 +51,13 @@ samples! { s,
         BackupDownloaded(s.any()), CallsErased(s.any()),
     }
     struct Compaction { cut, revision_time, export_heads: s.list(<(ProjectId, Box<str>)>::sample) }
+    enum GuardEvent { Started(s.any()), Ended(s.any(), s.any()), Restored(s.any()) }
+    struct Guard { revision, project, author, started_at, terms, conclusion }
+    struct GuardTerms { duration, role }
+    struct GuardConclusion { revision, at, verdict }
+    struct GuardVerdict { outcome, after, before, explanation }
+    struct GuardCalls { total, failed }
+    enum GuardOutcome { Passed, Undone, Inconclusive, Superseded, Blocked }
     struct Cut { revision, keeps_envelope }
     struct DailyWrites { day, change_bytes, bookkeeping_bytes }
 

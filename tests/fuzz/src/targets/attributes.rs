@@ -1,7 +1,7 @@
 //! The attributes of a rule, one `name=value` in each line, without their prefix `tandem.`.
 
 use tandem_model::attribute::Place;
-use tandem_model::{Attributes, RuleAttributes, Timestamp, attribute_errors};
+use tandem_model::{Attributes, RuleAttributes, Split, Timestamp, attribute_errors};
 
 /// 1970, a leap day, the last day of a year, both changes of daylight saving time in Europe, and the last instant.
 const SECONDS: [u64; 6] = [
@@ -19,6 +19,13 @@ pub(super) fn run(octets: &[u8]) {
         .filter_map(|line| line.split_once('='))
         .map(|(name, value)| (format!("tandem.{name}").into(), value.into()))
         .collect();
+    for split in attributes
+        .values()
+        .filter_map(|value| Split::parse(value).ok())
+    {
+        assert_eq!(Split::parse(&split.to_string()).as_ref(), Ok(&split));
+        assert!(split.describe_share(&split.shares()[0].name).contains('%'));
+    }
     let is_accepted = attribute_errors(Place::Rule, &attributes).next().is_none();
     let policies = RuleAttributes::from(attributes);
     assert!(

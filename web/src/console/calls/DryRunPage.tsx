@@ -54,7 +54,7 @@ function parseHeaders(text: string) {
 }
 
 function Inbound() {
-  const {from, to, request_uri, account, source, at, keys, revision, headers = ""} = route.value.parameters;
+  const {from, to, request_uri, account, source, at, keys, region, revision, headers = ""} = route.value.parameters;
   // A PIN must stay out of the URL.
   const [pin, setPin] = useState("");
   const [authenticated, setAuthenticated] = useState(false);
@@ -68,6 +68,7 @@ function Inbound() {
       source: source?.trim(),
       at,
       keys,
+      region: region?.trim(),
       revision,
       authenticated,
       pin: pin || undefined,
@@ -99,6 +100,7 @@ function Inbound() {
         {...bindParameter("at")}
       />
       <Field label="Keys" hint="The caller's choice in each menu, such as 21." {...bindParameter("keys")} />
+      <Field label="Region" hint="Of the gateway, for splits." placeholder="This node's" {...bindParameter("region")} />
       {may.value.write && (
         <Field label="PIN" hint="If a rule asks for one." autocomplete="off" value={pin} onValue={setPin} />
       )}

@@ -19,11 +19,14 @@ const VERDICTS: Record<string, [Tone, string]> = {
   challenge: ["primary", "Asked for credentials"],
 };
 
-export function describeRouting({verdict, room_name, trunk_name, trunk_id, path}: CallRouting) {
+export function describeRouting({verdict, room_name, trunk_name, trunk_id, path, destination}: CallRouting) {
   const outcome = room_name ? `Room ${room_name}` : (VERDICTS[verdict]?.[1] ?? `Rejected (${verdict})`);
   const trunk = trunk_name || trunk_id;
   const targets = path.map(({target}) => target.replace(":", " ")).join(", then ");
-  return [outcome, trunk && `over ${trunk}`, targets && `by way of ${targets}`].filter(Boolean).join(", ");
+  // The outcome has the room already, and a document would fill the page.
+  const {kind = "room", target = ""} = destination ?? {};
+  const party = kind !== "room" && `to ${kind} ${target.trim().startsWith("<") ? "document" : target}`;
+  return [outcome, trunk && `over ${trunk}`, targets && `by way of ${targets}`, party].filter(Boolean).join(", ");
 }
 
 const trunkKindOf = ({verdict}: Explanation) => (verdict === "place" ? "outbound_trunk" : "inbound_trunk");

@@ -126,7 +126,7 @@ const AGENT_SETTINGS: Setting[] = [
     ...AGENT,
     name: "tandem.route.agents",
     label: "Agents by weight",
-    hint: "Each call gets one of them, such as old=9,new=1.",
+    hint: "Each caller gets one of them, such as old=9,new=1.",
   },
   {
     ...AGENT,

@@ -2,6 +2,7 @@
 import type {RuleDestination, RuleLink, Settings} from "../api/messages";
 import {destinationOf} from "../catalog/destination";
 import * as exits from "../rules/exits";
+import {describeShare, parseSplit} from "../rules/splits";
 
 /** As for the node's links. */
 const MAX_LINKS = 64;
@@ -49,13 +50,26 @@ function exitsOf({attributes = {}}: Settings) {
   ].filter(({target}) => target);
 }
 
+/** A split has a link for each of its rules. A rule whose name looks like a split outranks that reading. */
+function sidesOf(link: {exit: string; condition: string; target: unknown}, rules: Settings[]) {
+  const {kind, name} = exits.parseTarget(link.target);
+  const shares = kind === "rule" && !findRule(name, rules) && parseSplit(name);
+  if (!shares) return [link];
+  const prefix = link.exit === "forward" ? "" : `${link.condition}: `;
+  return [...new Set(shares.map(({name}) => name))].map((name) => ({
+    exit: link.exit,
+    condition: prefix + describeShare(shares, name),
+    target: `rule:${name}`,
+  }));
+}
+
 /** The links from a rule on, as the node lists those of a number: each rule once, and the nearest first. */
 export function linksFrom(first: Settings, rules: Settings[]) {
   const links: RuleLink[] = [];
   // A map also iterates over the entries that are added meanwhile.
   const reached = new Map<string, Settings>([[first.sip_dispatch_rule_id, first]]);
   for (const [rule_id, rule] of reached) {
-    for (const {exit, condition, target} of exitsOf(rule)) {
+    for (const {exit, condition, target} of exitsOf(rule).flatMap((link) => sidesOf(link, rules))) {
       if (links.length === MAX_LINKS) return {links, has_more_links: true};
       const {kind, name} = exits.parseTarget(target);
       const next = kind === "rule" ? findRule(name, rules) : undefined;

@@ -1,5 +1,5 @@
 // The controls that choose a target: first its kind, and then one of the project's rules, agents or accounts.
-import {Plus} from "lucide-preact";
+import {Plus, Split, X} from "lucide-preact";
 import type {ComponentChild} from "preact";
 import {useState} from "preact/hooks";
 import {Button, Field, type FieldProps} from "../../shared/components";
@@ -11,6 +11,7 @@ import {targetNames} from "../paths/links";
 import {Choices} from "../ui/Choices";
 import {useAccounts, useInboundRules, useKnownAgents} from "./choices";
 import {RING_ACCOUNTS, parseTarget, ringAccounts, trunkAttribute, withTarget} from "./exits";
+import {describeShare, formatSplit, parseSplit, type Share} from "./splits";
 
 /** Lets a control edit several attributes of its rule. */
 export interface AttributesBinding {
@@ -44,10 +45,10 @@ function withPresent(options: Map<string, string>, value: string): [string, stri
   return [...all.set(value, all.get(value) ?? value)];
 }
 
-/** With `destination`, it lists only the rules that have it. */
-export function RuleList({destination, onCreate, ...field}: ListProps & {destination?: DestinationKind}) {
-  const rules = useInboundRules();
-  const names = targetNames(rules);
+type RuleListProps = ListProps & {destination?: DestinationKind; rules: Settings[]; names: string[]};
+
+/** With `destination`, it lists only the rules that have it. `names` has the value for each of `rules`. */
+function SingleRule({rules, names, destination, onCreate, ...field}: RuleListProps) {
   const options = rules
     .map((rule, index) => ({name: names[index], ...destinationOf(rule)}))
     .filter(({kind, target}) => kind === (destination ?? kind) && !(kind === "number" && target === "dialled"))
@@ -58,6 +59,82 @@ export function RuleList({destination, onCreate, ...field}: ListProps & {destina
       <Button icon={Plus} onClick={onCreate}>
         New rule
       </Button>
+    </div>
+  );
+}
+
+const NEW_SHARE: Share = {name: "", weight: "1", region: ""};
+
+function SplitFields({shares, error, name: exit, onValue, ...list}: RuleListProps & {shares: Share[]}) {
+  const change = (next: Share[]) => onValue?.(formatSplit(next));
+  const row = (share: Share, index: number) => {
+    const set = (fields: Partial<Share>) => change(shares.map((one) => (one === share ? {...one, ...fields} : one)));
+    const others = shares.filter((one) => one !== share);
+    return (
+      <div class="share" role="group" aria-label={`Share ${index + 1}`}>
+        <SingleRule
+          {...list}
+          label="Rule"
+          name={index === 0 ? exit : undefined}
+          required
+          hint={share.name && `Gets ${describeShare(shares, share.name)}.`}
+          error={index === 0 ? error : undefined}
+          value={share.name}
+          onValue={(name) => set({name})}
+        />
+        <Field
+          label="Weight"
+          required
+          value={share.weight}
+          onValue={(text) => set({weight: text.replace(/\D/g, "")})}
+        />
+        <div class="with-button">
+          <Field
+            label="Only in region"
+            placeholder="All"
+            value={share.region}
+            onValue={(text) => set({region: text.replace(/[^\w.-]/g, "")})}
+          />
+          <Button
+            icon={X}
+            label={`Remove share ${index + 1}`}
+            onClick={() => (others.length > 1 ? change(others) : onValue?.(others[0]?.name ?? ""))}
+          />
+        </div>
+      </div>
+    );
+  };
+  return (
+    <div class="split whole-row">
+      {shares.map(row)}
+      <div>
+        <Button icon={Plus} onClick={() => change([...shares, NEW_SHARE])}>
+          Add a share
+        </Button>
+      </div>
+    </div>
+  );
+}
+
+/** Chooses one rule, or several that share the callers by weight. */
+export function RuleList(field: ListProps & {destination?: DestinationKind}) {
+  const rules = useInboundRules();
+  const names = targetNames(rules);
+  // A comma would end a share.
+  const shareNames = names.map((name, index) => (name.includes(",") ? rules[index].sip_dispatch_rule_id : name));
+  const shares = !names.includes(field.value) && parseSplit(field.value);
+  if (shares) return <SplitFields {...field} rules={rules} names={shareNames} shares={shares} />;
+  const present = {name: shareNames[names.indexOf(field.value)] ?? field.value, weight: "9", region: ""};
+  return (
+    <div>
+      <SingleRule {...field} rules={rules} names={names} />
+      {field.value && (
+        <div class="mt-2">
+          <Button icon={Split} onClick={() => field.onValue?.(formatSplit([present, NEW_SHARE]))}>
+            Split by weight
+          </Button>
+        </div>
+      )}
     </div>
   );
 }

@@ -1,6 +1,7 @@
 // The attributes by which a call leaves its rule for a *target*, such as "rule:night" or "agent:support". See the model's
 // `rule_exit.rs`.
 import type {Settings} from "../api/messages";
+import {formatSplit, parseSplit, withShare} from "./splits";
 
 export const TARGET_ONLY = "tandem.target_only";
 export const HOURS_OPEN = "tandem.hours.open";
@@ -59,9 +60,19 @@ export function ringAccounts(attributes: Settings) {
     .filter(Boolean);
 }
 
+/** A new rule joins the split that an attribute has, and replaces any other target. */
+function intoSplit(former: unknown, target: string) {
+  const {kind, name} = parseTarget(former);
+  const shares = kind === "rule" && parseSplit(name);
+  return shares ? `rule:${formatSplit(withShare(shares, parseTarget(target).name))}` : target;
+}
+
 /** The rule after the user has created an account or a rule for the attribute `exit`. */
 export function withCreated(rule: Settings, exit: string, target: string): Settings {
   const attributes = rule.attributes ?? {};
-  const value = exit === RING_ACCOUNTS ? [...ringAccounts(attributes), parseTarget(target).name].join(",") : target;
+  const value =
+    exit === RING_ACCOUNTS
+      ? [...ringAccounts(attributes), parseTarget(target).name].join(",")
+      : intoSplit(attributes[exit], target);
   return {...rule, attributes: withTarget(attributes, exit, value)};
 }

@@ -167,8 +167,10 @@ impl ExplainService {
         let reading = reading_text(&call, &numbers);
         let call = numbers.of(&call);
         let at = request.at.map_or_else(tandem_telemetry::now, time);
-        let input =
-            CallPathInput::from_keys(CallTime::At(at), from_wire::keys("keys", &request.keys)?);
+        let keys = from_wire::keys("keys", &request.keys)?;
+        let region = from_wire::region("region", &request.region)?;
+        let input = CallPathInput::from_keys(CallTime::At(at), keys)
+            .in_region(region.or_else(|| self.nodes.here().region));
         let routed = routing.route(&call, &input, |_| request.authenticated);
         let mut answer = to_wire::explanation(&routed, routing.explain(&call, &routed));
         answer.cause.insert_str(0, &reading);
@@ -309,7 +311,6 @@ fn add_participant(
     if let Some(account) = account {
         entry.present_account(account, rule, call);
     }
-    let rules = header_rules(routed.trunk(), rule);
     let is_hidden = call.is_private || rule.spec.hide_phone_number;
     // Headers that reveal a hidden number must not become attributes, as in a live call.
     let hidden = is_hidden.then(|| HiddenParty::new(call.caller, fields(request)));
@@ -320,7 +321,12 @@ fn add_participant(
                 .is_some_and(|party| party.is_shown_by(name, value))
         })
     };
-    let from_headers = header_attributes(shown, rules.as_deref());
+    // A live call keeps the attributes that its earlier rules have mapped.
+    let from_headers = routed
+        .path()
+        .into_iter()
+        .flat_map(CallPath::rules)
+        .flat_map(|rule| header_attributes(shown, header_rules(routed.trunk(), rule).as_deref()));
     let without_trunk = routing.matcher().calls_without_trunk();
     let asserted = asserted_attributes(
         fields(request),

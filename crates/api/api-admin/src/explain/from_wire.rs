@@ -8,7 +8,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use tandem_api_base::ApiError;
 use tandem_control_plane::Vault;
 use tandem_dispatch::policy_tests::VERDICTS;
-use tandem_model::{Expectation, MenuPolicy, PhoneNumber, PinInput, PolicyTest, RuleExit};
+use tandem_model::{Expectation, MenuPolicy, PhoneNumber, PinInput, PolicyTest, Region, RuleExit};
 use tandem_wire::admin as wire;
 
 /// The maximum number of tests in a request. The leader runs all required tests for each change.
@@ -53,6 +53,14 @@ pub(super) fn keys<'a>(field: &'static str, text: &'a str) -> Result<&'a str, Ap
     let problem =
         format!("{text:?} are not keys: write up to {max} of 0 to 9, * and #, one for each menu");
     Err(invalid(field, problem))
+}
+
+/// `None` for an empty text.
+pub(super) fn region(field: &'static str, text: &str) -> Result<Option<Region>, ApiError> {
+    (!text.is_empty())
+        .then(|| Region::try_new(text))
+        .transpose()
+        .map_err(|error| invalid(field, error))
 }
 
 pub(super) fn pin(vault: &Vault, dialled: Option<&str>) -> PinInput {
@@ -104,6 +112,7 @@ fn policy_test(vault: &Vault, test: wire::PolicyTest) -> Result<PolicyTest, ApiE
         is_private: call.private,
         at: call.at.map(tandem_api_calls::call_to_wire::time),
         keys: keys("call.keys", &call.keys)?.into(),
+        region: region("call.region", &call.region)?,
         expect: expectation(test.expect.unwrap_or_default())?,
     })
 }

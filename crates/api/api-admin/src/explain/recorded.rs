@@ -20,7 +20,6 @@ use tandem_call_store::CallName;
 use tandem_dispatch::explain::quoted;
 use tandem_dispatch::{Attempt, Routing};
 use tandem_model::{CallId, ReasonCode, normalize};
-use tandem_sip_trace::Captured;
 use tandem_wire::admin as wire;
 
 use super::application::ApplicationFailures;
@@ -85,7 +84,7 @@ impl ExplainService {
     ) -> Result<wire::Call, ApiError> {
         let record = &found.call.record;
         let (explained, recording_ids) = tokio::join!(
-            self.explain_record(record.clone(), found.trace.clone()),
+            self.explain_record(found),
             self.records.recordings().ids(record)
         );
         let explained = explained?;
@@ -121,9 +120,7 @@ impl ExplainService {
         found: &FoundCall,
     ) -> Result<wire::ExplainResponse, ApiError> {
         let record = &found.call.record;
-        let answer = self
-            .explain_record(record.clone(), found.trace.clone())
-            .await?;
+        let answer = self.explain_record(found).await?;
         Ok(match HiddenNumbers::of(record, &context.caller) {
             Some(hidden) => hidden.hide_in_texts(&answer),
             None => answer,
@@ -150,11 +147,10 @@ impl ExplainService {
         })
     }
 
-    async fn explain_record(
-        &self,
-        record: CallRecord,
-        trace: Option<Captured>,
-    ) -> Result<wire::ExplainResponse, ApiError> {
+    async fn explain_record(&self, found: &FoundCall) -> Result<wire::ExplainResponse, ApiError> {
+        let record = found.call.record.clone();
+        let region = found.call.region.clone();
+        let trace = found.trace.clone();
         let revision = record.verdict.as_ref().map(|verdict| verdict.revision);
         // A node that is still fetching its journal cannot read past revisions. The record alone must do then.
         let routing = self.routing_at(revision).await.ok();
@@ -162,7 +158,7 @@ impl ExplainService {
             let mut answer = general_explanation(&record);
             answer.project = this.project_field(record.id.project());
             if let Some(routing) = &routing {
-                this.add_routing(&mut answer, &record, routing);
+                this.add_routing(&mut answer, &record, &region, routing);
             }
             ApplicationFailures::new(&record, trace.as_ref()).amend(&mut answer);
             if let Some(routing) = &routing {
@@ -186,6 +182,7 @@ impl ExplainService {
         &self,
         answer: &mut wire::ExplainResponse,
         record: &CallRecord,
+        region: &str,
         routing: &Routing,
     ) {
         let (Direction::Inbound, Some(verdict)) = (record.direction, &record.verdict) else {
@@ -221,8 +218,8 @@ impl ExplainService {
         } else if record.reason != Some(ReasonCode::AuthFailed) {
             answer.cause = format!("{} {}", explained.cause, answer.cause);
         }
-        let (then, now) = self.replay(record, routing, &self.plane.routing());
-        answer.now = (!changes(&then, &now).is_empty()).then_some(now);
+        let (then, now) = self.replay(record, region, routing, &self.plane.routing());
+        answer.now = (!changes(&then, &now).is_empty()).then_some(now.routing);
     }
 }
 

@@ -1,11 +1,11 @@
 //! Encodes explanations and routings.
 
-use tandem_dispatch::Routed;
 use tandem_dispatch::explain::{Candidate, Explanation, FailedPredicate};
+use tandem_dispatch::{CallPath, Routed};
 use tandem_model::{Blame, ReasonCode};
 use tandem_wire::admin as wire;
 
-use crate::call_paths_to_wire::planned_hops;
+use crate::call_paths_to_wire::{destination, planned_hops};
 
 pub(super) fn explanation(routed: &Routed, explanation: Explanation) -> wire::ExplainResponse {
     let wire::CallRouting {
@@ -62,6 +62,10 @@ pub(super) fn routing(routed: &Routed) -> wire::CallRouting {
         rule_name,
         room_name: routed.room.clone().unwrap_or_default(),
         path: planned_hops(routed),
+        destination: routed
+            .path()
+            .and_then(CallPath::destination)
+            .map(|reached| destination(&reached, routed.last_rule())),
     }
 }
 

@@ -132,7 +132,10 @@ impl ExplainService {
         let before = self.routing_by_project(&cluster, before, &records);
         let after = self.routing_by_project(&cluster, after, &records);
         for StoredCall {
-            record, node_id, ..
+            record,
+            node_id,
+            region,
+            ..
         } in records
         {
             let project = record.id.project();
@@ -141,7 +144,7 @@ impl ExplainService {
             };
             let started_at = Some(timestamp(record.times.started));
             report.replayed += 1;
-            let (before, after) = self.replay(&record, before, after);
+            let (before, after) = self.replay(&record, &region, before, after);
             let changes = changes(&before, &after);
             if changes.is_empty() {
                 continue;
@@ -156,8 +159,8 @@ impl ExplainService {
                 to: record.parties.to.as_str().to_owned(),
                 source: record.parties.source.to_string(),
                 changes,
-                before: Some(before),
-                after: Some(after),
+                before: Some(before.routing),
+                after: Some(after.routing),
             });
             // The records come in no order. Trimming at twice the limit bounds the memory without a sort for each call.
             if report.calls.len() >= 2 * limit {

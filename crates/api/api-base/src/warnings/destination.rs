@@ -2,14 +2,14 @@
 //!
 //! A *blocklist* is a rule that rejects the callers that it lists.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::hash::Hash;
 
-use tandem_catalog::{ProjectCatalog, Property, is_broad};
+use tandem_catalog::{ProjectCatalog, Property, is_broad, written_targets};
 use tandem_dispatch::{precedence, takes_calls};
 use tandem_model::{
-    DestinationKind, DispatchRule, PhoneNumber, RoutingPolicy, RuleDestination, RuleScope, TrunkId,
-    WaitPolicy, attribute,
+    DestinationKind, DispatchRule, MediaConfig, PhoneNumber, Region, RoutingPolicy,
+    RuleDestination, RuleDirection, RuleScope, TrunkId, WaitPolicy, attribute,
 };
 use tandem_ssml::SpokenText;
 use tandem_twiml::{Document, Verb};
@@ -143,6 +143,52 @@ pub(super) fn skipped_twiml(rule: &DispatchRule) -> Option<String> {
         attribute::VOICE_TWIML,
         part.cause()
     ))
+}
+
+/// Warns of media settings that no call uses. A required encryption does count at a target.
+pub(super) fn unused_media(rule: &DispatchRule) -> Option<String> {
+    let media = rule
+        .spec
+        .media
+        .as_ref()
+        .filter(|_| rule.spec.is_target_only())?;
+    let only_encryption = MediaConfig {
+        encryption: media.encryption,
+        ..MediaConfig::default()
+    };
+    let settings = if media.codecs.is_empty() {
+        "the settings in media, except for a required encryption,"
+    } else {
+        "the codecs in media"
+    };
+    (*media != only_encryption).then(|| {
+        format!("{settings} have no effect, because this rule is only a target, and a call keeps the media of its first rule: set them on that rule, or on the trunk")
+    })
+}
+
+/// Warns of headers that only a rule for outbound calls would send.
+pub(super) fn unsent_headers(rule: &DispatchRule) -> Option<String> {
+    let headers = &rule.spec.options.as_ref()?.headers;
+    let has_any = !headers.literal.is_empty() || !headers.from_attributes.is_empty();
+    (has_any && rule.direction() == RuleDirection::Inbound).then(|| {
+        "headers and attributes_to_headers have no effect on a rule for inbound calls: set them on the trunk".to_owned()
+    })
+}
+
+/// The regions to which the splits of a rule limit a share. A misspelt one would leave its share without calls.
+pub(super) fn regions_of_shares(rule: &DispatchRule, catalog: &ProjectCatalog) -> Vec<Region> {
+    let agents = rule
+        .spec
+        .attributes
+        .routing_policy()
+        .map(|policy| policy.agents.clone());
+    let regions: BTreeSet<_> = written_targets(&rule.spec)
+        .iter()
+        .filter_map(|(_, text)| catalog.target_split(text))
+        .chain(agents)
+        .flat_map(|split| split.regions())
+        .collect();
+    Vec::from_iter(regions)
 }
 
 /// The texts of a rule's own TwiML or menu, and of its announcement.

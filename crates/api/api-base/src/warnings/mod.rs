@@ -235,6 +235,12 @@ impl Warnings {
             found.extend(destination::forwarding_without_digits(rule));
             found.extend(destination::answered_in_vain(rule));
             found.extend(destination::skipped_twiml(rule));
+            found.extend(destination::unused_media(rule));
+            found.extend(destination::unsent_headers(rule));
+            let regions = destination::regions_of_shares(rule, catalog);
+            found.extend(
+                self.empty_regions(&regions, &|need| self.is_met(need, catalog.project_id())),
+            );
             found.extend(self.speech_notice(rule).map(|reason| {
                 format!(
                     "calls get the notice {reason}. {} {}",
@@ -409,7 +415,7 @@ impl Warnings {
             }
         }
         let routing = rule.spec.attributes.routing_policy();
-        for agent in routing.iter().flat_map(|routing| &routing.agents) {
+        for agent in routing.iter().flat_map(|routing| routing.agents.shares()) {
             if agent.weight > 0 && agents.iter().all(|(name, _)| *name != &*agent.name) {
                 agents.push((&agent.name, ""));
             }

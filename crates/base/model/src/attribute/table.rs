@@ -132,9 +132,9 @@ attributes! {
     ROUTE_REFUSE = "tandem.route.refuse", Text("a SIP status from 400 to 699"), RULES,
         "Rejects calls. 401, 405, 407 and 420 to 423 are not allowed, because they need further headers.";
     ROUTE_FORWARD = "tandem.route.forward", Text("`rule:NAME`, `account:USER`, `number:NUMBER` or `number:dialled`"), RULES,
-        "Forwards calls. With `number:dialled`, the rule must name inbound trunks that have addresses or a password.";
+        "Forwards calls. Like every target, `rule:v1=9,v2=1` splits them between rules. With `number:dialled`, the rule must name inbound trunks that have addresses or a password.";
     ROUTE_AGENTS = "tandem.route.agents", Text("up to 32 agents with weights from 0 to 65,535"), RULES,
-        "Splits the calls between agents, as in `old=9,new=1`.";
+        "Splits the callers between agents, as in `old=9,new=1`, or `old=9,new=1@eu` for one region.";
 
     HEADERS_PASS = "tandem.headers.pass", Text("up to 32 header names, separated by commas"), INBOUND,
         "The headers of the caller's INVITE that its callees get, such as `User-to-User,X-*`. By default they get none.";

@@ -20,7 +20,7 @@ pub use hours::HoursPolicy;
 pub use machine::{AnsweredBy, MachineDetection, MachinePolicy};
 pub use menu::{MenuPolicy, MenuPrompt};
 pub use ring::{ACCOUNTS_TRUNK, BranchRole, RingPolicy, RingStrategy};
-pub use routing::{RoutingPolicy, WeightedAgent};
+pub use routing::RoutingPolicy;
 pub use stream::{StreamFormat, StreamSides, StreamSpec};
 pub use voice::{HttpMethod, StatusEvent, VoicePolicy};
 pub use wait::WaitPolicy;
@@ -43,7 +43,8 @@ pub enum Fallback {
     Dialled(TrunkId),
     /// The caller moves to this room.
     Room(RoomName),
-    /// The call continues at the dispatch rule with this name or id.
+    /// The call continues at the dispatch rule with this name or id, or at one of a [`Split`](crate::Split). Only the catalog
+    /// can tell the two apart, because a name may look like a split.
     Rule(Box<str>),
 }
 
@@ -51,7 +52,7 @@ impl Fallback {
     /// Precedes the name in the text of [`Self::Rule`].
     pub const RULE_PREFIX: &str = "rule:";
 
-    /// The name or id of the rule at which the call continues; `None` for other targets.
+    /// The name or id of the rule at which the call continues, or a split of rules; `None` for other targets.
     #[must_use]
     pub fn rule(&self) -> Option<&str> {
         let Self::Rule(name) = self else { return None };

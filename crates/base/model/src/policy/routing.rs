@@ -4,11 +4,8 @@ use super::{
     Fallback, InvalidAttribute, RingPolicy, excluded, fallback, http_url, is_dialled, millis,
     read_policy, required, trunk,
 };
-use crate::weights::choose_by_weight;
-use crate::{Attributes, TrunkId, WebhookUrl, attribute};
+use crate::{Attributes, Split, TrunkId, WebhookUrl, attribute};
 
-/// The most agents that share the calls of one rule.
-const MAX_AGENTS: usize = 32;
 /// Responses that are invalid without a further header field, such as a challenge (RFC 3261 §21.4, RFC 4028 §6).
 const NEED_HEADERS: [u16; 7] = [401, 405, 407, 420, 421, 422, 423];
 
@@ -27,17 +24,8 @@ pub struct RoutingPolicy {
     pub refuse: Option<u16>,
     /// The account or the number that rings for the caller, or the rule that takes the call; never an agent or a room.
     pub forward: Option<Fallback>,
-    /// The agents of which each call gets one. Empty, or at least one weight is above 0.
-    pub agents: Vec<WeightedAgent>,
-}
-
-/// An agent with its share of a rule's calls.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct WeightedAgent {
-    /// The name that the worker registered with.
-    pub name: Box<str>,
-    /// The agent gets this many calls of the sum of all weights.
-    pub weight: u16,
+    /// The agents of which each call gets one; without shares if there are none.
+    pub agents: Split,
 }
 
 impl RoutingPolicy {
@@ -74,12 +62,6 @@ impl RoutingPolicy {
         self.refuse.filter(|_| self.url.is_none())
     }
 
-    /// The agent for a random number. `None` if the policy names no agents.
-    #[must_use]
-    pub fn choose_agent(&self, random: u64) -> Option<&str> {
-        Some(&choose_by_weight(&self.agents, |agent| agent.weight.into(), random)?.name)
-    }
-
     /// Expresses `forward` as a ring policy that has no accounts, and has the target as its fallback. `None` without
     /// `forward`, and for a rule.
     pub(crate) fn ring_policy(&self) -> Option<RingPolicy> {
@@ -113,7 +95,9 @@ impl RoutingPolicy {
                 excluded(attribute::RING_ACCOUNTS, attributes)?;
                 self.forward = Some(forward(value, attributes)?);
             }
-            attribute::ROUTE_AGENTS => self.agents = agents(value)?,
+            attribute::ROUTE_AGENTS => {
+                self.agents = Split::parse(value).map_err(|error| error.to_string())?;
+            }
             _ => return Err(attribute::unknown_name(name)),
         }
         Ok(())
@@ -134,27 +118,6 @@ fn forward(text: &str, attributes: &Attributes) -> Result<Fallback, String> {
     }
 }
 
-fn agents(text: &str) -> Result<Vec<WeightedAgent>, String> {
-    let agents: Option<Vec<_>> = text.split(',').map(weighted_agent).collect();
-    let agents = agents.ok_or("write names with weights up to 65535, such as old=9,new=1")?;
-    if agents.len() > MAX_AGENTS {
-        return Err(format!("write at most {MAX_AGENTS} agents"));
-    }
-    if agents.iter().all(|agent| agent.weight == 0) {
-        return Err("give at least one agent a weight above 0".into());
-    }
-    Ok(agents)
-}
-
-fn weighted_agent(text: &str) -> Option<WeightedAgent> {
-    let (name, weight) = text.rsplit_once('=')?;
-    let name = Some(name.trim()).filter(|name| !name.is_empty())?;
-    Some(WeightedAgent {
-        name: name.into(),
-        weight: weight.trim().parse().ok()?,
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -166,15 +129,6 @@ mod tests {
             .iter()
             .map(|(key, value)| (format!("tandem.{key}").into(), (*value).into()));
         RoutingPolicy::of(&attributes.collect())
-    }
-
-    #[test]
-    fn agents_get_their_shares() {
-        let policy = read(&[("route.agents", "old=3, paused=0, new=1")]);
-        let policy = policy.expect("valid").expect("set");
-        let chosen = [4, 5, 6, 7].map(|random| policy.choose_agent(random));
-        assert_eq!(chosen, ["old", "old", "old", "new"].map(Some));
-        assert_eq!(RoutingPolicy::default().choose_agent(1), None);
     }
 
     #[test]

@@ -8,6 +8,7 @@ use super::search::Search;
 use super::{account, label, list, policies, quoted};
 use crate::call_path::Stop;
 use crate::links::written;
+use crate::split::is_withheld;
 use crate::{CallPath, CallTime, RuleLinks};
 
 /// The `cause` of a call that a rule has taken. `admitted` is its first clause, which names the trunk.
@@ -30,6 +31,7 @@ pub(super) fn cause(search: &Search<'_>, path: &CallPath, admitted: &str) -> Str
     let mut text = format!("{admitted}, and rule {first} takes it.");
     for (index, hop) in path.hops().iter().enumerate() {
         text += &step(hop, path.rule(index), path.time());
+        text += &side(search, path, index).unwrap_or_default();
     }
     if path.rule(path.hops().len()).is_some() {
         text += &format!(" Rule {}", end(search, path));
@@ -61,6 +63,26 @@ fn step(hop: &RuleHop, rule: Option<&DispatchRule>, time: CallTime) -> String {
         hop.target,
         cause.unwrap_or_else(|| hop.exit.cause())
     )
+}
+
+/// A sentence on the hop with this index, if its target is a split.
+fn side(search: &Search<'_>, path: &CallPath, index: usize) -> Option<String> {
+    let exit = path.hops().get(index)?.exit;
+    let text = path.rule(index)?.spec.target(exit)?.rule()?;
+    let split = search.routing.catalog().target_split(text)?;
+    let place = path
+        .region()
+        .filter(|_| !split.regions().is_empty())
+        .map(|region| format!(" in the region {region}"))
+        .unwrap_or_default();
+    let text = quoted(text);
+    Some(if is_withheld(search.call.caller) {
+        format!(
+            " That is one side of the split {text}{place}, and a caller without a number may get any."
+        )
+    } else {
+        format!(" That is this caller's side of the split {text}{place}.")
+    })
 }
 
 /// Why a rule was closed at this instant, as a clause.
@@ -109,7 +131,9 @@ fn end(search: &Search<'_>, path: &CallPath) -> String {
                 account::callees(search),
                 repeated_ringing(rule),
                 agents(path),
-                Some(policies::parties(rule)),
+                Some(policies::parties(rule, path.region())),
+                path.chosen_agent()
+                    .map(|name| format!(" This caller gets the agent {}.", quoted(name))),
                 further_links(search, path),
             ];
             let sentences: String = sentences.into_iter().flatten().collect();

@@ -1,7 +1,7 @@
 //! The sentences of an explanation that concern callbacks, refusals, weights, bots and menus.
 
 use tandem_model::{
-    DispatchRule, Fallback, MenuPolicy, MenuPrompt, RoutingPolicy, StreamSpec, VoicePolicy,
+    DispatchRule, Fallback, MenuPolicy, MenuPrompt, Region, RoutingPolicy, StreamSpec, VoicePolicy,
 };
 
 use super::quoted;
@@ -22,12 +22,12 @@ pub(super) fn refusal(rule: &DispatchRule) -> Option<u16> {
 }
 
 /// Further sentences about the parties that the rule brings to the call.
-pub(super) fn parties(rule: &DispatchRule) -> String {
+pub(super) fn parties(rule: &DispatchRule, region: Option<&Region>) -> String {
     let attributes = &rule.spec.attributes;
     let routing = attributes.routing_policy();
     let sentences = [
         routing.and_then(forwarding),
-        routing.and_then(weights),
+        weights(rule, region),
         attributes.stream().map(stream),
         attributes.voice_policy().and_then(voice),
         attributes.menu_policy().map(menu),
@@ -49,11 +49,24 @@ fn forwarding(policy: &RoutingPolicy) -> Option<String> {
     }
 }
 
-fn weights(policy: &RoutingPolicy) -> Option<String> {
-    let agents = policy.agents.iter();
-    let sum: u32 = agents.clone().map(|agent| u32::from(agent.weight)).sum();
+fn weights(rule: &DispatchRule, region: Option<&Region>) -> Option<String> {
+    let of_attribute = rule
+        .spec
+        .attributes
+        .routing_policy()
+        .map(|policy| policy.agents.weights_in(region));
+    let agents: Vec<_> = rule
+        .spec
+        .room
+        .agent_split
+        .iter()
+        .map(|target| (&*target.agent.agent_name, target.weight))
+        .chain(of_attribute.unwrap_or_default())
+        .collect();
+    let sum: u64 = agents.iter().map(|(_, weight)| u64::from(*weight)).sum();
     let shares: Vec<_> = agents
-        .map(|agent| format!("{} gets {}", quoted(&agent.name), agent.weight))
+        .iter()
+        .map(|(name, weight)| format!("{} gets {weight}", quoted(name)))
         .collect();
     (sum > 0).then(|| format!(" Of {sum} calls, the agent {}.", shares.join(", and ")))
 }

@@ -28,7 +28,7 @@ const fn at(unix_seconds: u64) -> Timestamp {
 }
 
 /// The rule `main` has the number, and all others are only targets. Each names its rooms after itself.
-fn rule(name: &str, attributes: &[(&str, &str)]) -> DispatchRule {
+pub(crate) fn rule(name: &str, attributes: &[(&str, &str)]) -> DispatchRule {
     let is_first = name == "main";
     let attributes: Attributes = attributes
         .iter()
@@ -70,12 +70,12 @@ fn with_pin(mut rule: DispatchRule) -> DispatchRule {
     rule
 }
 
-fn with_options(mut rule: DispatchRule, options: RuleOptions) -> DispatchRule {
+pub(crate) fn with_options(mut rule: DispatchRule, options: RuleOptions) -> DispatchRule {
     rule.spec.options = options.boxed();
     rule
 }
 
-fn routing(rules: impl IntoIterator<Item = DispatchRule>) -> Routing {
+pub(crate) fn routing(rules: impl IntoIterator<Item = DispatchRule>) -> Routing {
     let draft = Draft {
         put: rules
             .into_iter()
@@ -133,7 +133,7 @@ fn company(by_hand: &str) -> Routing {
     ])
 }
 
-fn call() -> Attempt<'static> {
+pub(crate) fn call() -> Attempt<'static> {
     Attempt {
         called: NUMBER,
         caller: "+4940200",
@@ -339,6 +339,7 @@ fn policy_tests_ignore_closing_by_hand() {
             is_private: false,
             at,
             keys: keys.into(),
+            region: None,
             expect: Expectation {
                 rule: "main".into(),
                 target: target.into(),

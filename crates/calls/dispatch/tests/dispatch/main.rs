@@ -7,3 +7,4 @@ mod numbers;
 mod placement;
 mod projects;
 mod route_sets;
+mod splits;

@@ -1,16 +1,12 @@
 //! Makes a changed copy of a dispatch rule for one call. The changes come from the *answer* of the rule's routing
-//! callback, an HTTP request to an application, and from the choice among the rule's weighted agents. Later steps only
-//! see the copy, and need to know of neither.
+//! callback, an HTTP request to an application. Later steps only see the copy, and need not know of the answer.
 //!
 //! The copy keeps the id, the regions, the media settings and `hide_phone_number` of its rule.
 
 use std::sync::Arc;
 
-use ring::digest::{SHA256, digest};
 use tandem_catalog::ProjectCatalog;
-use tandem_model::{
-    AgentDispatch, Attributes, CallId, DispatchRule, Fallback, RuleAttributes, RuleKind, attribute,
-};
+use tandem_model::{Attributes, DispatchRule, Fallback, RuleAttributes, RuleKind, attribute};
 
 use super::answer::{Answer, BadAnswer, wrong};
 
@@ -67,48 +63,10 @@ pub(crate) fn check_target(
             ))
         }
         Some(Fallback::Rule(name)) => catalog
-            .target_rule(name)
-            .map(drop)
+            .check_target(name)
             .map_err(|error| wrong("forward", &error.to_string())),
         Some(_) | None => Ok(()),
     }
-}
-
-/// The rule with the one of its weighted agents that this call gets. Agents without a weight stay.
-pub(crate) fn with_chosen_agent(rule: Arc<DispatchRule>, call: &CallId) -> Arc<DispatchRule> {
-    if let Some(chosen) = rule.spec.room.choose_agent(random_of(call)) {
-        let mut changed = DispatchRule::clone(&rule);
-        changed.spec.room.config.get_or_insert_default().agents = vec![chosen.clone()];
-        return Arc::new(changed);
-    }
-    let Some(policy) = rule.spec.attributes.routing_policy() else {
-        return rule;
-    };
-    let Some(name) = policy.choose_agent(random_of(call)) else {
-        return rule;
-    };
-    let mut changed = DispatchRule::clone(&rule);
-    let agents = &mut changed.spec.room.config.get_or_insert_default().agents;
-    let listed = agents.iter().find(|agent| &*agent.agent_name == name);
-    let chosen = listed.cloned().unwrap_or_else(|| AgentDispatch {
-        agent_name: name.into(),
-        ..AgentDispatch::default()
-    });
-    agents.retain(|agent| {
-        policy
-            .agents
-            .iter()
-            .all(|other| other.name != agent.agent_name)
-    });
-    agents.insert(0, chosen);
-    Arc::new(changed)
-}
-
-/// Depends only on the id, so that a gateway which takes the call over chooses the same agent.
-fn random_of(call: &CallId) -> u64 {
-    let hash = digest(&SHA256, call.as_str().as_bytes());
-    let first = hash.as_ref().first_chunk().expect("a hash has 32 octets");
-    u64::from_le_bytes(*first)
 }
 
 fn attributes(of_rule: &Attributes, answer: &Answer) -> RuleAttributes {

@@ -2,7 +2,7 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use serde_json::{Value, json};
-use tandem_dispatch::BuiltInRule;
+use tandem_dispatch::{BuiltInRule, SplitCall, with_chosen_agent};
 use tandem_model::{AgentDispatch, Attributes, CallId, DispatchRule, StreamFormat};
 
 use super::answer::{Answer, BadAnswer};
@@ -78,6 +78,17 @@ fn party_of_the_answer_replaces_those_of_the_rule() {
     assert_eq!(moved.spec.attributes, rule.spec.attributes);
 }
 
+/// The rule of a call from a withheld number.
+fn with_agent(rule: Arc<DispatchRule>, random: u128) -> Arc<DispatchRule> {
+    let id = CallId::from_random(random);
+    let call = SplitCall {
+        caller: "anonymous",
+        id: Some(&id),
+        region: None,
+    };
+    with_chosen_agent(&rule, call, None).map_or(rule, Arc::new)
+}
+
 #[test]
 fn listening_stream_stays_beside_another_agent() {
     let rule = rule(&[
@@ -86,7 +97,7 @@ fn listening_stream_stays_beside_another_agent() {
         ("stream.listen", "both"),
     ]);
     let changed = derived(&rule, &json!({"agent": "sales"})).expect("valid");
-    let changed = derive::with_chosen_agent(changed, &CallId::from_random(1));
+    let changed = with_agent(changed, 1);
     assert_eq!(agents(&changed), ["sales"]);
     assert!(changed.spec.attributes.stream().is_some());
 }
@@ -96,7 +107,7 @@ fn weights_share_the_calls() {
     let rule = rule(&[("route.agents", "desk=3,new=1")]);
     let mut of_new = 0;
     for number in 0..2_000 {
-        let chosen = derive::with_chosen_agent(Arc::clone(&rule), &CallId::from_random(number));
+        let chosen = with_agent(Arc::clone(&rule), number);
         let first = &chosen.spec.room.config.as_ref().expect("a room").agents[0];
         match (&agents(&chosen)[..], &*first.metadata) {
             (["new", "notes"], "") => of_new += 1,

@@ -32,7 +32,7 @@ pub(super) struct DestinationOptions {
     /// Forward calls to this phone number, over --forward-trunk; "dialled" lets the PBX of --trunks dial out
     #[arg(long, value_name = "NUMBER", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     forward: Option<String>,
-    /// Let calls continue at the rule with this name or id
+    /// Let calls continue at the rule with this name or id. v1=9,v2=1 splits the callers by weight, and v2=1@eu limits a share to a region
     #[arg(long, value_name = "NAME|ID", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     rule: Option<String>,
     /// Put all callers in this room, where they hear each other; in "echo" they hear themselves

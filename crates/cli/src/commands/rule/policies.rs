@@ -18,7 +18,7 @@ pub(super) struct PolicyOptions {
 
 #[derive(Debug, Args)]
 #[command(
-    next_help_heading = "Opening hours (a TARGET is rule:NAME, agent:NAME, account:USER, number:NUMBER or room:NAME)"
+    next_help_heading = "Opening hours (a TARGET is rule:NAME, a split such as rule:v1=9,v2=1, agent:NAME, account:USER, number:NUMBER or room:NAME)"
 )]
 struct HoursOptions {
     /// Take calls only at these times, such as "Mo-Fr 09:00-17:00; Dec 25 off"; "" removes them

@@ -1,9 +1,13 @@
 //! Finds the rule that a target `rule:NAME` names, and the rules whose targets name a rule.
+//!
+//! The text after `rule:` may be a [`Split`], which names several rules. A rule whose name looks like a split outranks that
+//! reading, so that stored targets keep their meaning.
 
 use std::sync::Arc;
 
 use tandem_model::{
-    DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleDirection, RuleExit, attribute,
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, Fallback, RuleDirection, RuleExit, Split,
+    attribute,
 };
 
 use super::ProjectCatalog;
@@ -44,8 +48,11 @@ impl TargetIndex {
         rule: &DispatchRule,
         change: fn(&mut HashIndex<DispatchRuleId>, u64, &DispatchRuleId),
     ) {
-        for (_, target) in rule_targets(&rule.spec) {
-            change(&mut self.0, hash_of(&&*target), &rule.id);
+        for (_, text) in written_targets(&rule.spec) {
+            change(&mut self.0, hash_of(&&*text), &rule.id);
+            for name in Split::from_target(&text).unwrap_or_default().names() {
+                change(&mut self.0, hash_of(&name), &rule.id);
+            }
         }
     }
 }
@@ -80,6 +87,29 @@ impl ProjectCatalog {
         Ok(rule)
     }
 
+    /// Reads the text after `rule:` as a split. `None` if it is the name of a single rule.
+    #[must_use]
+    pub fn target_split(&self, text: &str) -> Option<Split> {
+        Split::from_target(text)
+            .ok()
+            .filter(|_| self.target_rule(text) == Err(InvalidTarget::Missing))
+    }
+
+    /// Checks that a call can continue at every rule that the text after `rule:` names.
+    ///
+    /// # Errors
+    /// [`InvalidTarget`] for the first rule at which it cannot.
+    pub fn check_target(&self, text: &str) -> Result<(), InvalidTarget> {
+        names_in(text, self.target_split(text).as_ref())
+            .iter()
+            .try_for_each(|name| self.target_rule(name).map(drop))
+    }
+
+    /// Like [`rule_targets`], but knows the rules whose names look like splits.
+    pub(crate) fn targets_of(&self, spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
+        named_rules(spec, |text| self.target_split(text))
+    }
+
     /// Whether a stored rule leads to this one. An application may still name a rule to which none does.
     #[must_use]
     pub fn is_target(&self, rule: &DispatchRule) -> bool {
@@ -98,9 +128,33 @@ impl ProjectCatalog {
     }
 }
 
-/// The names after `rule:` in the attributes of a rule, including those in its own TwiML.
+/// The names of the rules to which the attributes of a rule lead, including its own TwiML. A split gives each of its names.
 #[must_use]
 pub fn rule_targets(spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
+    named_rules(spec, |text| Split::from_target(text).ok())
+}
+
+fn named_rules(
+    spec: &DispatchRuleSpec,
+    read_split: impl Fn(&str) -> Option<Split>,
+) -> Vec<(RuleExit, Box<str>)> {
+    written_targets(spec)
+        .into_iter()
+        .flat_map(|(exit, text)| {
+            let names = names_in(&text, read_split(&text).as_ref());
+            names.into_iter().map(move |name| (exit, name))
+        })
+        .collect()
+}
+
+fn names_in(text: &str, split: Option<&Split>) -> Vec<Box<str>> {
+    let names = split.map_or_else(|| vec![text], Split::names);
+    names.into_iter().map(Box::from).collect()
+}
+
+/// The texts after `rule:` in the attributes of a rule, including those in its own TwiML.
+#[must_use]
+pub fn written_targets(spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
     let of_policies = spec
         .exits()
         .filter_map(|(exit, target)| Some((exit, target.rule()?.into())));
@@ -113,7 +167,7 @@ pub fn rule_targets(spec: &DispatchRuleSpec) -> Vec<(RuleExit, Box<str>)> {
     of_policies.chain(of_twiml).collect()
 }
 
-/// The names after `rule:` in the `<Redirect>` verbs of a document.
+/// The texts after `rule:` in the `<Redirect>` verbs of a document.
 #[must_use]
 pub fn twiml_targets(text: &str) -> Vec<Box<str>> {
     // Most documents name no rule, and need not be parsed.

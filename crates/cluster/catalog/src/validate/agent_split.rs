@@ -44,7 +44,7 @@ pub(super) fn check(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     if spec
         .attributes
         .routing_policy()
-        .is_some_and(|policy| !policy.agents.is_empty())
+        .is_some_and(|policy| !policy.agents.shares().is_empty())
     {
         return refuse("agent_split is set together with the attribute tandem.route.agents: remove one of them".to_owned());
     }

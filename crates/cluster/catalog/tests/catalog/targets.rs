@@ -97,6 +97,49 @@ fn target_must_exist_follows_its_name_and_cannot_be_deleted() {
 }
 
 #[test]
+fn rules_of_a_split_are_kept_like_single_targets() {
+    for settings in REFERENCES {
+        let (key, text) = settings[settings.len() - 1];
+        let text = text.replace("rule:night", "rule:old=9,night=0,night=1@eu");
+        let settings = [&settings[..settings.len() - 1], &[(key, text.as_str())]].concat();
+        let mut harness = Harness::default();
+        harness.rule(target("old", &[]));
+        let refusal = harness.refuses(&create(target("day", &settings)));
+        assert!(refusal.contains("\"rule:night\", but no rule"), "{refusal}");
+        let night = harness.rule(target("night", &[]));
+        let day = harness.rule(target("day", &settings));
+
+        harness.accepts(&rename(&night, "late=1"));
+        assert_eq!(value(&harness, &day, key), text.replace("night", "late=1"));
+        let refusal = harness.refuses(&Command::DeleteDispatchRule(night.clone()));
+        assert!(refusal.contains("(\"day\") uses it"), "{refusal}");
+        harness.accepts(&rename(&night, "late, at night"));
+        assert_eq!(
+            value(&harness, &day, key),
+            text.replace("night", night.as_str())
+        );
+
+        let result = harness.submit(&set(&night, &[("route.forward", "rule:day")]));
+        assert_eq!(result.is_ok(), key == "menu.key.#", "{key}");
+    }
+}
+
+#[test]
+fn name_outranks_a_split() {
+    let mut harness = Harness::default();
+    let forward = |text| target("day", &[("route.forward", text)]);
+    let refusal = harness.refuses(&create(forward("rule:tier=1,other")));
+    assert!(refusal.contains("nor a valid split"), "{refusal}");
+    let tier = harness.rule(target("tier=1", &[]));
+    let day = harness.rule(forward("rule:tier=1"));
+
+    let refusal = harness.refuses(&Command::DeleteDispatchRule(tier.clone()));
+    assert!(refusal.contains("(\"day\") uses it"), "{refusal}");
+    harness.accepts(&rename(&tier, "gold"));
+    assert_eq!(value(&harness, &day, "route.forward"), "rule:gold");
+}
+
+#[test]
 fn name_of_a_target_stays_unique() {
     let mut harness = Harness::default();
     let night = harness.rule(target("night", &[]));

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{Expectation, PhoneNumber, PinInput, PinTag, PolicyTest, Timestamp};
+use tandem_model::{Expectation, PhoneNumber, PinInput, PinTag, PolicyTest, Region, Timestamp};
 
 use super::DecodeError;
 use crate::generated::events as wire;
@@ -27,6 +27,7 @@ pub(super) fn to_wire(tests: &[PolicyTest]) -> wire::PolicyTests {
         room: test.expect.room.to_string(),
         at_unix_nanos: test.at.map(|at| at.unix_nanos),
         keys: test.keys.to_string(),
+        region: test.region.iter().map(Region::as_str).collect(),
         target: test.expect.target.to_string(),
     };
     let tests = tests.iter().map(test).collect();
@@ -56,6 +57,10 @@ fn policy_test(test: wire::PolicyTest) -> Result<PolicyTest, DecodeError> {
             .at_unix_nanos
             .map(|unix_nanos| Timestamp { unix_nanos }),
         keys: test.keys.into(),
+        region: (!test.region.is_empty())
+            .then(|| Region::try_new(&test.region))
+            .transpose()
+            .map_err(|_| invalid("region"))?,
         expect: Expectation {
             verdict: test.verdict.into(),
             status: status.map_err(|_| invalid("status"))?,

@@ -76,6 +76,7 @@ fn policy_tests(list: u32, version: u32) -> Event {
         is_private: false,
         at: None,
         keys: "".into(),
+        region: None,
         expect: Expectation::default(),
     };
     Event::PolicyTestsSet(

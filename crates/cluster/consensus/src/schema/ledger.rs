@@ -19,7 +19,7 @@ use std::sync::LazyLock;
 use prost::Message as _;
 use prost::encoding::decode_varint;
 use tandem_catalog::twiml_targets;
-use tandem_model::{Fallback, attribute};
+use tandem_model::{Fallback, Split, attribute};
 
 use super::SchemaLevel;
 use crate::codec::{FieldType, take_field};
@@ -109,6 +109,9 @@ impl Ledger {
     }
 
     fn check_attribute(&self, pair: &MapEntry, reader: SchemaLevel) -> Result<(), &'static str> {
+        if has_new_split(pair) {
+            self.check_meaning("splits", reader)?;
+        }
         // The verb may stand anywhere in its document, so no beginning of the text shows it.
         let names_rule =
             pair.key == attribute::VOICE_TWIML && !twiml_targets(&pair.value).is_empty();
@@ -139,6 +142,21 @@ impl Ledger {
             return Err(line.name);
         }
         Ok(line)
+    }
+}
+
+/// Whether an attribute has a split that release 0.4.0 would take for the name of a rule, or could not read.
+fn has_new_split(pair: &MapEntry) -> bool {
+    let is_split = |text: &str| Split::from_target(text).is_ok();
+    match pair.key.as_str() {
+        attribute::VOICE_TWIML => twiml_targets(&pair.value).iter().any(|text| is_split(text)),
+        attribute::ROUTE_AGENTS => {
+            Split::parse(&pair.value).is_ok_and(|split| !split.regions().is_empty())
+        }
+        name => {
+            let target = pair.value.strip_prefix(Fallback::RULE_PREFIX);
+            name.starts_with(attribute::TANDEM_PREFIX) && target.is_some_and(is_split)
+        }
     }
 }
 
@@ -201,6 +219,27 @@ mod tests {
         assert_eq!(check(redirect, former), Err(setting));
         assert_eq!(check(redirect, level), Ok(()));
         assert_eq!(check("<Say>rule: be kind</Say>", former), Ok(()));
+    }
+
+    #[test]
+    fn splits_have_a_level() {
+        let line = &LEDGER.lines["Meaning"]["splits"];
+        let redirect = "<Response><Redirect>rule:a=1,b=1</Redirect></Response>";
+        for (key, value, is_new) in [
+            (attribute::HOURS_CLOSED, "rule:a=1,b=1", true),
+            (attribute::VOICE_TWIML, redirect, true),
+            (attribute::ROUTE_AGENTS, "a=1,b=1@eu", true),
+            (attribute::ROUTE_AGENTS, "a=1,b=1", false),
+            (attribute::HOURS_CLOSED, "rule:a", false),
+        ] {
+            let entry = MapEntry {
+                key: key.into(),
+                value: value.into(),
+            };
+            let before = LEDGER.check_attribute(&entry, SchemaLevel(line.level.0 - 1));
+            assert_eq!(before.err(), is_new.then_some(line.name), "{value}");
+            assert_eq!(LEDGER.check_attribute(&entry, line.level), Ok(()));
+        }
     }
 
     #[test]

@@ -631,6 +631,7 @@ fn target_that_requires_encryption_refuses_a_plain_call() {
     for (number, attributes) in [
         ("100", json!({"tandem.route.forward": "rule:safe"})),
         ("200", json!({"tandem.voice.twiml": redirect})),
+        ("300", json!({"tandem.route.forward": "rule:safe=1"})),
     ] {
         create(json!({"numbers": [number], "attributes": attributes}));
         let phone = Phone::new(node.sip, "anna", number, Codec::Pcmu, 440.0);

@@ -4,18 +4,23 @@
 //! rule in place of the former one, and begins again with that rule's PIN, hours, routing callback and room. Its record
 //! lists these *hops*, and a gateway that takes the call over finds the present rule by following them again.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call::{AnswerPolicy, Input};
 use tandem_catalog::ProjectCatalog;
-use tandem_dispatch::{next_rule, requires_encryption};
-use tandem_model::{DispatchRule, Fallback, InboundTrunk, ReasonCode, RuleExit, RuleHop};
+use tandem_dispatch::{SplitCall, choose_target, header_rules, next_rule, requires_encryption};
+use tandem_model::{
+    Attributes, DispatchRule, Fallback, InboundTrunk, ReasonCode, RuleExit, RuleHop,
+};
 
 use super::routing::{self, CallRouting};
+use crate::call::options::CallProfile;
 use crate::call::room::events;
-use crate::call::{CallContext, LiveCall, ringing};
+use crate::call::{CallContext, LiveCall, Side, ringing};
 use crate::config::GatewayConfig;
 use crate::record;
+use crate::sip::header_filter::HeaderFilter;
 
 /// The next step of a call that has passed the PIN of its rule. `None` while it waits for its room.
 pub(in crate::call) fn enter(call: &mut LiveCall, cx: &mut CallContext<'_>) -> Option<Input> {
@@ -121,7 +126,7 @@ fn target(rule: &DispatchRule, exit: RuleExit, catalog: &ProjectCatalog) -> Opti
     // The target may have been renamed since the call got its rule. The stored rule then has the new name.
     let is_stale = own
         .rule()
-        .is_some_and(|name| catalog.target_rule(name).is_err());
+        .is_some_and(|name| catalog.check_target(name).is_err());
     let stored = || catalog.dispatch_rule(&rule.id)?.spec.target(exit);
     is_stale.then(stored).flatten().or(Some(own)).cloned()
 }
@@ -141,7 +146,15 @@ fn continue_at(
     if hops.unwrap_or_default() >= RuleExit::MAX_PER_CALL {
         return Err(ReasonCode::TooManyRules);
     }
-    let next = next_rule(&plane.catalog_of(call.id.project()), &inbound.rule, target)?;
+    let catalog = plane.catalog_of(call.id.project());
+    let region = cx.services.nodes.here().region;
+    let split_call = SplitCall {
+        caller: &call.info.caller,
+        id: Some(&call.id),
+        region: region.as_ref(),
+    };
+    let target = &*choose_target(&catalog, &inbound.rule, target, split_call)?;
+    let next = next_rule(&catalog, &inbound.rule, target)?;
     // The media of a live call has been negotiated, by the settings of its first rule.
     if requires_encryption(&next)
         && !requires_encryption(&inbound.rule)
@@ -168,7 +181,9 @@ fn continue_at(
         inbound.agent_timeout = agent_timeout(inbound.trunk.as_deref(), cx.config);
     }
     if call.participant.exists() {
-        inbound.rule_of_room.get_or_insert(former);
+        inbound
+            .rule_of_room
+            .get_or_insert_with(|| Arc::clone(&former));
     }
     call.info.route_answer.clear();
     // The next rule may hide a number that the former one has shown.
@@ -176,11 +191,35 @@ fn continue_at(
     call.info
         .from_headers
         .retain(|(name, value)| !filter.hides_attribute(name, value));
+    let mapped = newly_mapped(call.profile(), &former, &filter);
+    call.info.from_headers.extend(mapped);
     events::room_bound(&mut call.sip(), &residency, cx);
     ringing::stop_ringback(call.profile(), &call.media, cx);
     ringing::stop_callees(call.slot, cx);
     call.script.handle_move();
     Ok(Input::Continued { asks_pin })
+}
+
+/// The attributes that the call's new rule makes from the header fields of the INVITE. Those that `former` has made too are
+/// left out, because an application may have changed them since.
+fn newly_mapped(
+    call: CallProfile<'_>,
+    former: &DispatchRule,
+    filter: &HeaderFilter<'_>,
+) -> Attributes {
+    let Side::Inbound(inbound) = call.side else {
+        return Attributes::new();
+    };
+    let [before, after] =
+        [former, &*inbound.rule].map(|rule| header_rules(inbound.trunk.as_deref(), rule));
+    if before == after {
+        return Attributes::new();
+    }
+    let fields = || call.info.remote_headers.fields();
+    let known = filter.attributes_of_fields(fields, before.as_deref());
+    let mut mapped = filter.attributes_of_fields(fields, after.as_deref());
+    mapped.retain(|name, value| known.get(name) != Some(&*value));
+    mapped
 }
 
 /// An answered caller hears ringback for as long as a new call would ring for its agent. `None` if that would be answered

@@ -65,7 +65,7 @@ impl Inbound {
         } else if saved.entry.is_none() && answer.is_empty() && has_continued {
             CallRouting::from_target(&rule)
         } else {
-            CallRouting::resume(&mut rule, answer, &saved.record.id)
+            CallRouting::resume(&mut rule, saved, node.services)
         };
         Some(Self {
             dialog: dialog.with_host_name(node.config.host_name(options, flow)),
@@ -343,4 +343,8 @@ pub(super) fn confirm_source(call: CallProfile<'_>, media: &CallMedia, cx: &mut 
         trace::begun(call, media, cx.services);
     }
     cx.edge.verify_source(call.flow.peer.ip(), cx.now);
+    if matches!(call.side, Side::Inbound(_)) {
+        let calls = cx.services.plane.calls();
+        calls.confirm_source(call.id, call.is_admitted());
+    }
 }

@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use tandem_call::{Input, PinCheck, RouteOutcome};
 use tandem_catalog::ProjectCatalog;
+use tandem_dispatch::{SplitCall, with_chosen_agent};
 use tandem_model::{CallId, DispatchRule, HttpMethod, Pin, ReasonCode, RoutingPolicy, StepKind};
 
 use self::ask::ask;
@@ -26,6 +27,7 @@ use crate::command::RouteResponse;
 use crate::record;
 use crate::routing::answer::Answer;
 use crate::routing::derive;
+use crate::saved_call::SavedCall;
 use crate::services::Services;
 use crate::timeline::PendingStep;
 
@@ -56,13 +58,14 @@ impl CallRouting {
     /// Continues a call of another process. `rule` becomes the rule that the call has had there.
     pub(in crate::call) fn resume(
         rule: &mut Arc<DispatchRule>,
-        answer: &[u8],
-        call: &CallId,
+        saved: &SavedCall,
+        services: &Services,
     ) -> Self {
-        let answer = Answer::parse(answer).unwrap_or_default();
+        let answer = Answer::parse(&saved.info.route_answer).unwrap_or_default();
         // The rule may have changed since, so that the answer no longer fits. The saved participant has its room anyway.
-        let changed = derive::with_answer(rule, &answer).unwrap_or_else(|_| Arc::clone(rule));
-        *rule = derive::with_chosen_agent(changed, call);
+        *rule = derive::with_answer(rule, &answer).unwrap_or_else(|_| Arc::clone(rule));
+        let former = saved.record.details.agent.as_deref();
+        choose_agent(rule, &saved.record.id, &saved.info.caller, former, services);
         Self(answer.pin.map_or(State::Decided, State::AwaitsPin))
     }
 
@@ -136,7 +139,13 @@ pub(in crate::call) fn begin(call: &mut SipSession<'_>, cx: &mut CallContext<'_>
         ..
     }) = policy
     else {
-        return Some(decide(call.side.inbound()?, call.id, None, cx.services));
+        return Some(decide(
+            call.side.inbound()?,
+            call.id,
+            &call.info.caller,
+            None,
+            cx.services,
+        ));
     };
     let timeout = timeout.unwrap_or(RoutingPolicy::DEFAULT_TIMEOUT);
     let timeline = cx.services.timeline(call.id, call.side.sip_call_id());
@@ -161,7 +170,13 @@ pub(in crate::call) fn begin(call: &mut SipSession<'_>, cx: &mut CallContext<'_>
         Err(failure) => {
             step.finish(|step| failure.describe(step));
             report::failed(call.id, &failure, Duration::ZERO, cx.services);
-            Some(decide(call.side.inbound()?, call.id, None, cx.services))
+            Some(decide(
+                call.side.inbound()?,
+                call.id,
+                &call.info.caller,
+                None,
+                cx.services,
+            ))
         }
     }
 }
@@ -199,7 +214,13 @@ pub(in crate::call) fn handle_response(
             None
         }
     };
-    Some(decide(inbound, call.id, answer, services))
+    Some(decide(
+        inbound,
+        call.id,
+        &call.info.caller,
+        answer,
+        services,
+    ))
 }
 
 /// Changes the rule by the response, and returns the answer with its bytes. A failure leaves the rule as it is.
@@ -222,6 +243,7 @@ fn follow(
 fn decide(
     inbound: &mut Inbound,
     call: &CallId,
+    caller: &str,
     answer: Option<Answer>,
     services: &Services,
 ) -> Input {
@@ -238,9 +260,32 @@ fn decide(
     } else {
         RouteOutcome::Enter
     };
-    inbound.rule = derive::with_chosen_agent(Arc::clone(&inbound.rule), call);
+    choose_agent(&mut inbound.rule, call, caller, None, services);
     services.plane.calls().update(call, |record| {
         record::follow_rule(&mut record.details, &inbound.rule);
     });
     Input::Routed(outcome)
+}
+
+/// Leaves a rule with one of its weighted agents. `former` is the agent that the call has had in another process.
+fn choose_agent(
+    rule: &mut Arc<DispatchRule>,
+    id: &CallId,
+    caller: &str,
+    former: Option<&str>,
+    services: &Services,
+) {
+    // Asked first, because `here` takes a lock.
+    if !rule.spec.chooses_agent() {
+        return;
+    }
+    let region = services.nodes.here().region;
+    let call = SplitCall {
+        caller,
+        id: Some(id),
+        region: region.as_ref(),
+    };
+    if let Some(chosen) = with_chosen_agent(rule, call, former) {
+        *rule = Arc::new(chosen);
+    }
 }

@@ -64,13 +64,18 @@ pub(super) fn keep_or_leave_room(call: &mut LiveCall, node: LocalNode<'_>) -> bo
     };
     tracing::debug!(call = %call.id, "a call stays in its room with another rule");
     call.participant.redispatch(change, node.services);
+    call.info.from_headers.clear();
     forget_rule(call);
     true
 }
 
 /// `None` if the rule would give a room no valid name.
 fn changes_for_next_rule(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispatch> {
-    let entry = entry::first_entry(call.profile(), node)?;
+    let mut entry = entry::first_entry(call.profile(), node)?;
+    // In a room, the call has only those that its new rule has mapped.
+    let mapped = &call.info.from_headers;
+    let is_mapped = |name: &str| mapped.iter().any(|(other, _)| &**other == name);
+    entry.attributes.extend(mapped.iter().cloned());
     let present = call.participant.attributes(node.services);
     let removed = present
         .keys()
@@ -82,7 +87,9 @@ fn changes_for_next_rule(call: &LiveCall, node: LocalNode<'_>) -> Option<Redispa
         .attributes
         .iter()
         .filter(|(name, _)| !is_stopped || ***name != *attribute::RECORDING)
-        .filter(|(name, _)| !present.contains_key(*name) || is_set_by_next_rule(call, name))
+        .filter(|(name, _)| {
+            !present.contains_key(*name) || is_mapped(name) || is_set_by_next_rule(call, name)
+        })
         .map(|(name, value)| (name.to_string(), value.to_string()));
     let config = call.side.rule()?.spec.room.config.as_ref();
     Some(Redispatch {
@@ -121,6 +128,7 @@ pub(in crate::call) fn leave_room(call: &mut LiveCall, services: &Services) {
         attributes.remove(name);
     }
     call.participant.note_recordings_left(&call.id, services);
+    attributes.extend(std::mem::take(&mut call.info.from_headers));
     call.info.from_headers = attributes.into_iter().collect();
     if call.info.bridge.is_some() {
         // The room then hangs up a callee that the caller has been talking to.

@@ -79,6 +79,7 @@ fn policy_tests(count: usize, tag: u8) -> Event {
         is_private: false,
         at: None,
         keys: "".into(),
+        region: None,
         expect: Expectation::default(),
     };
     Event::PolicyTestsSet((0..count).map(test).collect())
