@@ -190,7 +190,11 @@ async function editing() {
   await see("Saving overwrites the change of metadata.");
   await see(/^\d+ of \d+ recent calls? would be routed differently/);
   await field("Comment").fill("Rename the rooms für Köln");
+  await field("Guard: undo this change if calls fail").check();
+  assert.equal(await field("Watch the calls for").inputValue(), "10m");
   await inspect("review");
+  // The verdict would take a revision, and later steps count those.
+  await field("Guard: undo this change if calls fail").uncheck();
   // A write to another object between review and saving is no conflict.
   await api("SetCountryRoute", {country: "FR", regions: ["eu"]});
   await expecting(/409/, async () => {

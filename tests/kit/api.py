@@ -87,10 +87,10 @@ class Api:
         """Returns the context in which sockets and processes are created. A node in a network namespace enters it."""
         return contextlib.nullcontext()
 
-    def request(self, method, path, body=None, timeout=20, grants=None, key=None, authorization=None):
+    def request(self, method, path, body=None, timeout=20, grants=None, key=None, authorization=None, headers=None):
         """Sends a request from the node's own host, so that it also works while the host is cut off."""
         authorization = authorization or f"Bearer {admin_token(key or self.key, **(grants or {}))}"
-        headers = {"Authorization": authorization, "Content-Type": "application/json"}
+        headers = {"Authorization": authorization, "Content-Type": "application/json", **(headers or {})}
         connection = http.client.HTTPConnection(self.url.removeprefix("http://"), timeout=timeout)
         try:
             with self.inside():

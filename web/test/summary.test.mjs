@@ -11,6 +11,14 @@ const change = (action, kind, name, ...paths) => ({
   fields: paths.map((path) => ({path})),
 });
 
+test("a summary has the outcome of a guard", () => {
+  const end = {action: "end", kind: "guard", id: "7", fields: [{path: "outcome", after: '"undone"'}]};
+  assert.equal(
+    summarize({changes: [change("update", "dispatch_rule", "desk"), end], changes_left_out: 0}),
+    "Updated dispatch rule desk, ended the guard of revision 7 (undone)",
+  );
+});
+
 test("a summary names the objects", () => {
   const changes = [
     change("update", "project", "Ann", "numbers", "limits.rooms"),

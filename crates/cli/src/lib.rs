@@ -14,6 +14,7 @@ mod commands;
 mod error;
 mod files;
 mod gaps;
+mod guard;
 mod input;
 mod names;
 mod output;

@@ -53,6 +53,14 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
         ],
     ),
     ("compatibility", &["tests/compatibility/", "proto/livekit/"]),
+    (
+        "guards",
+        &[
+            "tests/routing/guards",
+            "tests/kit/",
+            "crates/api/api-admin/src/guards/",
+        ],
+    ),
     ("guests", &["tests/guests/", "tests/kit/"]),
     (
         "lifecycle",
@@ -408,6 +416,7 @@ fn run_short_suites(report: &Report) {
             "releases",
             "recordings",
             "project-history",
+            "guards",
             "names",
             "bots",
             "sipp",

@@ -128,6 +128,11 @@ const GROUPS: &[Group] = &[
                 "Projects are undone, exported and applied, and a number moves between two of them during calls",
             ),
             Task::script(
+                "test guards",
+                "tests/routing/guards",
+                "The outcomes of guarded changes, the rights of their authors, and where guards are refused",
+            ),
+            Task::script(
                 "test recordings",
                 "tests/recordings/run",
                 "Recordings and their pauses outlive restarts and moves, and a silent SIPREC recorder is noticed",
@@ -206,6 +211,11 @@ const GROUPS: &[Group] = &[
                 "long explain",
                 "tests/routing/explain",
                 "100,000 random calls, compared with their dry runs",
+            ),
+            Task::script(
+                "long guards",
+                "tests/regions/guarded-changes",
+                "The time until a guard undoes each of five mistakes in three regions; needs root or sudo",
             ),
             Task::script(
                 "long webhooks",

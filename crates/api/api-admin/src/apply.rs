@@ -240,13 +240,16 @@ impl DraftService {
             let command = self
                 .command(planned, tests, SigningKeys::Placeholders)
                 .await?;
-            let expected = context.expected_revision;
-            let plan = move |this: &Self| effects::planned(&this.plane, &command, expected);
+            let context = context.clone();
+            let plan = move |this: &Self| {
+                effects::planned(&this.plane, &this.commands, &context, &command)
+            };
             return on_blocking_thread(self, plan).await?;
         }
         let PlannedPart { before, plan, .. } = planned.own;
         let mut events = plan.events;
         events.extend(tests.map(|tests| Event::PolicyTestsSet(tests.into())));
+        self.commands.check_guard(context, &events)?;
         // A real change is tested when the log decides it. A dry run never gets there, so it runs the tests itself.
         let test = move |this: &Self| -> Result<Changes, ApiError> {
             check_change(&this.plane.routing(), &before, &events)?;

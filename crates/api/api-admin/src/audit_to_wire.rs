@@ -51,7 +51,7 @@ fn of_recording(action: &str, id: &str) -> wire::ObjectChange {
     }
 }
 
-fn change(action: &str, kind: &str) -> wire::ObjectChange {
+pub(crate) fn change(action: &str, kind: &str) -> wire::ObjectChange {
     wire::ObjectChange {
         action: action.to_owned(),
         kind: kind.to_owned(),
@@ -59,7 +59,7 @@ fn change(action: &str, kind: &str) -> wire::ObjectChange {
     }
 }
 
-fn field(path: &str, value: impl Into<Value>) -> wire::FieldChange {
+pub(crate) fn field(path: &str, value: impl Into<Value>) -> wire::FieldChange {
     wire::FieldChange {
         path: path.to_owned(),
         before: String::new(),

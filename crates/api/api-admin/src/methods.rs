@@ -20,6 +20,7 @@ use crate::diagnosis::{DiagnosisService, NodeDiagnosis};
 use crate::explain::ExplainService;
 use crate::export::ExportService;
 use crate::gateways::GatewayService;
+use crate::guards::GuardService;
 use crate::history::HistoryService;
 use crate::history::compaction::CompactionService;
 use crate::join_tokens::JoinTokenService;
@@ -46,6 +47,7 @@ pub struct AdminMethods {
     explain: ExplainService,
     export: ExportService,
     feed: FeedService,
+    guards: GuardService,
     history: HistoryService,
     key_list: KeyList,
     keys: KeyService,
@@ -95,6 +97,7 @@ impl AdminMethods {
             explain,
             export: ExportService::new(handles),
             feed: FeedService::new(handles, store.clone()),
+            guards: GuardService::new(handles),
             history: HistoryService::new(handles),
             key_list: KeyList::new(handles),
             keys: KeyService::new(handles),
@@ -177,6 +180,7 @@ method_table! {
         "ListHistory" => history.list_history, AnyNode Reads;
         "GetObjects" => history.get_objects, AnyNode Reads;
         "Diff" => history.diff, AnyNode Reads;
+        "ListGuards" => guards.list_guards, AnyNode Reads;
         // A rollback creates nothing new. It conflicts with a later change, which must be undone first.
         "Rollback" => history.rollback,
             Leader MayChangeCatalog { time_limit: Bulk, conflict_code: Code::FailedPrecondition };

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use percent_encoding::percent_decode_str;
-use tandem_catalog::{Actor, Origin, Projects};
+use tandem_catalog::{Actor, Guard, GuardVerdict, Origin, Projects};
 use tandem_control_plane::once;
 use tandem_model::{EventId, ProjectId, Revision, RoomName};
 use tandem_settings::read_room_name;
@@ -34,6 +34,8 @@ pub(crate) const COMMENT: &str = "tandem-comment";
 const KEY: &str = "idempotency-key";
 /// The header by which the operator, or a key for all projects, acts in another project.
 pub const PROJECT: &str = "tandem-project";
+/// The header that asks for a guard of this duration. In a response, it has the guarded revision.
+pub const GUARD: &str = "tandem-guard";
 
 /// Request metadata.
 #[derive(Clone, Debug, Default)]
@@ -45,6 +47,12 @@ pub struct Context {
     pub comment: Box<str>,
     /// Refuse a write unless the catalog is at this revision.
     pub expected_revision: Option<Revision>,
+    /// How long a guard is to watch the write.
+    pub guard: Option<Duration>,
+    /// The revision whose guard the write has started. Clones share it.
+    pub guarded_revision: Arc<OnceLock<Revision>>,
+    /// For the undo by a guard: the guarded revision, and the verdict that is recorded with the undo.
+    pub ended_guard: Option<Arc<(Revision, GuardVerdict)>>,
     /// Respond only after this node has applied this revision.
     pub wait_revision: Option<Revision>,
     /// The ID of the event that a write records. A repeat with the same ID is not recorded again.
@@ -72,11 +80,15 @@ pub struct Context {
 }
 
 impl Context {
-    /// The requester, as the history names it.
+    /// The requester, as the history names it. A guard acts with its author's rights, but under its own name.
     #[must_use]
     pub fn actor(&self) -> Actor {
+        let key = match self.ended_guard {
+            Some(_) => Guard::ACTOR,
+            None => self.caller.key(),
+        };
         Actor {
-            key: self.caller.key().into(),
+            key: key.into(),
             origin: self.origin.clone(),
             project: self.project(),
         }
@@ -166,6 +178,9 @@ impl Context {
             comment: comment(header(COMMENT))?,
             caller,
             expected_revision: expected.or(matched),
+            guard: guard_duration(header(GUARD))?,
+            guarded_revision: Arc::default(),
+            ended_guard: None,
             wait_revision: revision(WAIT, header(WAIT))?,
             event_id: Some(event_id),
             has_idempotency_key: !key.is_empty(),
@@ -199,6 +214,25 @@ fn bounded_comment(field: &'static str, comment: &str) -> Result<Box<str>, ApiEr
         return Err(ApiError::invalid(text).with("field", field));
     }
     Ok(comment.into())
+}
+
+/// Reads [`GUARD`], in whole seconds.
+pub(crate) fn guard_duration(text: &str) -> Result<Option<Duration>, ApiError> {
+    if text.is_empty() {
+        return Ok(None);
+    }
+    let duration = humantime::parse_duration(text)
+        .ok()
+        .filter(|duration| Guard::DURATIONS.contains(duration))
+        .ok_or_else(|| {
+            let [min, max] = [Guard::DURATIONS.start(), Guard::DURATIONS.end()]
+                .map(|limit| humantime::format_duration(*limit));
+            let text = format!(
+                "{GUARD}: {text:?} is not a duration from {min} to {max}: send one such as 10m"
+            );
+            ApiError::invalid(text).with("field", GUARD)
+        })?;
+    Ok(Some(Duration::from_secs(duration.as_secs())))
 }
 
 fn revision(name: &'static str, text: &str) -> Result<Option<Revision>, ApiError> {
@@ -275,6 +309,10 @@ mod tests {
             (&[(IF_MATCH, "\"7\", \"8\"")], IF_MATCH),
             (&[(IF_MATCH, "\"8\""), (EXPECTED, "7")], IF_MATCH),
             (&[(WAIT, "soon")], WAIT),
+            (&[(GUARD, "600")], GUARD),
+            (&[(GUARD, "9s")], GUARD),
+            (&[(GUARD, "10M")], GUARD),
+            (&[(GUARD, NO_TEXT)], GUARD),
             (&[(KEY, long)], KEY),
             (&[(COMMENT, NO_TEXT)], COMMENT),
         ] {

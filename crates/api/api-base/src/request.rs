@@ -6,7 +6,7 @@ use http::header::{CONTENT_TYPE, ETAG, HeaderValue};
 use prost::Message;
 use tandem_model::Revision;
 
-use crate::context::Context;
+use crate::context::{Context, GUARD};
 use crate::{ApiError, Code};
 
 /// The header, or gRPC metadata, with a warning about a successful request. May be repeated.
@@ -70,6 +70,8 @@ pub struct Reply {
     pub encoding: Encoding,
     pub body: Bytes,
     pub revision: Option<Revision>,
+    /// The revision whose guard the request has started.
+    pub guard: Option<Revision>,
     pub warnings: Vec<String>,
 }
 
@@ -83,6 +85,9 @@ impl IntoResponse for Reply {
             if let Ok(tag) = HeaderValue::try_from(format!("\"{revision}\"")) {
                 headers.insert(ETAG, tag);
             }
+        }
+        if let Some(guarded) = self.guard {
+            response.headers_mut().insert(GUARD, guarded.0.into());
         }
         for warning in self.warnings.iter().filter_map(|text| text.parse().ok()) {
             response.headers_mut().append(WARNING, warning);
@@ -99,6 +104,7 @@ impl Reply {
             encoding: Encoding::Protobuf,
             body: Bytes::new(),
             revision,
+            guard: None,
             warnings: Vec::new(),
         }
     }

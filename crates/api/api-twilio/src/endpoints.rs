@@ -167,6 +167,7 @@ fn reply(status: StatusCode, resource: &impl Serialize, warnings: Vec<String>) -
         serde_json::to_vec(resource).expect("texts have a JSON form")
     };
     Reply {
+        guard: None,
         encoding: Encoding::Json,
         body: body.into(),
         revision: None,

@@ -63,6 +63,7 @@ pub(crate) fn time(at: Timestamp) -> Time {
 /// Encodes the answer of a handler.
 pub(crate) fn encode<T: Serialize>(answer: Answer<T>) -> Reply {
     Reply {
+        guard: None,
         encoding: Encoding::Json,
         body: to_json(&answer.message).into(),
         revision: answer.revision,

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use tandem_api_accounts::{AccountMethods, SipServers};
 use tandem_api_admin::{
-    AdminMethods, CallStreams, ClusterMethods, GatewayStreams, HealthChecks, NodeDiagnosis,
-    Watchers,
+    AdminMethods, CallStreams, ClusterMethods, GatewayStreams, GuardSupervisor, HealthChecks,
+    NodeDiagnosis, Watchers,
 };
 use tandem_api_base::Handles;
 use tandem_api_base::audit::{Audit, AuditMethods, AuditQueue};
@@ -165,6 +165,8 @@ pub fn serve(
     for task in signalling_tasks {
         tasks.spawn_graceful("signalling", task);
     }
+    let guards = GuardSupervisor::new(&handles, records.clone(), events.clone());
+    tasks.spawn("supervisor of guards", guards.run());
     let sip_servers = SipServers::default();
     let diagnosis = NodeDiagnosis::default();
     let health = HealthChecks::new(&handles, diagnosis.clone());

@@ -145,6 +145,7 @@ checks! {
     ApplicationFailing = "application-failing", "applications", Warning, Failure, "More than 5 % of a rule's latest calls have failed with the blame `application`.", "Run `tandem call trace ID` to see the request that has failed.";
     WebhookFailing = "webhook-failing", "applications", Warning, Outage, "The receiver of a webhook or status callback has refused its last event, or has not answered.", "Repair the receiver. `tandem webhook list` shows the events that wait, and `tandem webhook resend --failed` repeats the others.";
     Rules = "rules", "rules", Warning, State, "A dispatch rule cannot work, for example because its agent has no worker.", "Change the rule, or start what it needs, as the problem says.";
+    GuardedChange = "guarded-change", "rules", Warning, Loss, "A guard has undone a change because calls failed after it. Or it could not protect its change, because a later one has touched the same objects, or because the undo was refused.", "Run `tandem guard list` to see the outcome, and `tandem history` to see the change. If the change is still there and calls fail, undo it with `tandem rollback`.";
     ErrorLogged = "error-logged", "errors", Warning, Error, "A node has logged an error that no other check covers.", "Read the lines around it in the node's log.";
 }
 
@@ -159,6 +160,12 @@ impl Check {
     #[must_use]
     pub fn is_loss(self) -> bool {
         self.lifetime() == Lifetime::Loss
+    }
+
+    /// How long a problem stays after its last occurrence, if nothing has succeeded since.
+    #[must_use]
+    pub fn retention(self) -> Duration {
+        self.lifetime().duration(false)
     }
 
     /// Healthy carriers and applications fail a call now and then, so the share of their good calls decides.

@@ -156,6 +156,7 @@ impl Matcher {
                 | Event::Audited(_)
                 | Event::TokensRevoked(_)
                 | Event::HistoryCompacted(_)
+                | Event::Guard(_)
                 | Event::Project(_)
                 | Event::InProject(..)
                 | Event::ApiKey(_)

@@ -42,6 +42,8 @@ pub(crate) use self::received::{Received, field, set_field, to_json};
 
 /// A header cannot carry every character of a project's name. Ids stay as they are, for nodes of older releases.
 const ESCAPED_IN_NAME: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-');
+/// Asks for a guard of this duration. In a response, it has the guarded revision.
+pub(crate) const GUARD_HEADER: &str = "tandem-guard";
 /// The User-Agent of requests. The history shows it with each change.
 const USER_AGENT: &str = concat!("tandem/", env!("CARGO_PKG_VERSION"));
 /// Timeout of most requests.
@@ -72,6 +74,8 @@ pub struct Client {
     runtime: Runtime,
     /// The warnings of the last response.
     warnings: Mutex<Vec<String>>,
+    /// The revisions whose guards the requests have started.
+    guarded: Mutex<Vec<u64>>,
 }
 
 impl Client {
@@ -164,6 +168,7 @@ impl Client {
             headers: vec![("user-agent", USER_AGENT.to_owned())],
             credentials,
             warnings: Mutex::default(),
+            guarded: Mutex::default(),
             http: HttpClient::builder(TokioExecutor::new()).build(connector),
             runtime: Builder::new_current_thread()
                 .enable_all()
@@ -388,6 +393,9 @@ impl Client {
             .await
             .map_err(|error| root_cause(&error))?;
         self.report_warnings(response.headers());
+        let guarded = response.headers().get(GUARD_HEADER);
+        lock(&self.guarded)
+            .extend(guarded.and_then(|value| value.to_str().ok()?.parse::<u64>().ok()));
         let status = response.status().as_u16();
         let answer = Limited::new(response.into_body(), MAX_ANSWER_BYTES)
             .collect()
@@ -399,6 +407,11 @@ impl Client {
     /// The warnings of the last response.
     pub(crate) fn warnings(&self) -> Vec<String> {
         lock(&self.warnings).clone()
+    }
+
+    /// The revisions whose guards the requests of this client have started.
+    pub(crate) fn guarded_revisions(&self) -> Vec<u64> {
+        lock(&self.guarded).clone()
     }
 
     /// Leaves out those of the previous response, which a command that polls or reads pages would repeat.

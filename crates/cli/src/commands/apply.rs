@@ -9,9 +9,10 @@ use tandem_wire::admin::{ApplyRequest, ApplyResponse, ResolveNameRequest};
 
 use crate::CliError;
 use crate::args::Common;
-use crate::client::{Client, ClientError, methods, to_json};
+use crate::client::{Client, ClientError, Received, methods, to_json};
 use crate::files::test_files::TestFiles;
 use crate::files::{self, Loaded};
+use crate::guard::GuardArgs;
 use crate::output::{plan, show};
 use crate::progress::Progress;
 use crate::style::Style;
@@ -46,6 +47,8 @@ pub struct ApplyArgs {
     /// Replace the policy tests that the cluster requires by the *.test.yaml files, in the same revision
     #[arg(long)]
     require_tests: bool,
+    #[command(flatten)]
+    guard: GuardArgs,
     #[command(flatten)]
     common: Common,
 }
@@ -95,8 +98,19 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), CliError>
         request["required_tests"] = json!({"tests": tests.tests()?});
     }
     let label = format!("comparing {} objects", loaded.len());
-    let response = Progress::during(label, || client.call_with_json(&methods::APPLY, &request))
-        .map_err(|error| tests.locate(explained(error, &loaded)))?;
+    args.guard.change(client, &args.common, out, |client, out| {
+        let response = Progress::during(label, || client.call_with_json(&methods::APPLY, &request))
+            .map_err(|error| tests.locate(explained(error, &loaded)))?;
+        report(args, &loaded, &response, out)
+    })
+}
+
+fn report(
+    args: &ApplyArgs,
+    loaded: &Loaded,
+    response: &Received<ApplyResponse>,
+    out: &mut dyn Write,
+) -> Result<(), CliError> {
     show(&args.common.output, response.json(), out, |_| {
         for warning in response
             .warnings
@@ -105,7 +119,7 @@ pub(crate) fn run(args: &ApplyArgs, out: &mut dyn Write) -> Result<(), CliError>
         {
             Style::Warn.report("warning", warning);
         }
-        plan::render(&response.changes) + &conclusion(&response)
+        plan::render(&response.changes) + &conclusion(response)
     })?;
     if args.exit_code && !response.changes.is_empty() {
         Err(CliError::Difference)

@@ -10,6 +10,7 @@ mod context;
 mod doctor;
 pub(crate) mod explain;
 mod export;
+mod guard;
 mod history;
 mod import;
 mod key;
@@ -109,6 +110,9 @@ pub enum AdminCommand {
     Diff(history::diff::DiffArgs),
     /// Restore one object, undo one revision, or return everything to a revision
     Rollback(history::rollback::RollbackArgs),
+    /// List the guards that undo a change if calls fail, and wait for their verdicts
+    #[command(subcommand)]
+    Guard(guard::GuardCommand),
 
     /// Sign in as a person, at the cluster's identity provider
     Login(sign_in::login::LoginArgs),
@@ -179,6 +183,7 @@ impl AdminCommand {
             Self::Doctor(args) => doctor::run(&args, out),
             Self::Diff(args) => history::diff::run(&args, out),
             Self::Rollback(args) => history::rollback::run(&args, out),
+            Self::Guard(command) => guard::run(&command, out),
 
             Self::Login(args) => sign_in::login::run(&args, out),
             Self::Logout(args) => sign_in::logout::run(&args, out),

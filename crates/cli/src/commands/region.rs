@@ -9,8 +9,9 @@ use tandem_wire::admin::{
 };
 
 use crate::CliError;
-use crate::args::{Common, WriteArgs};
+use crate::args::Common;
 use crate::client::{Client, methods};
+use crate::guard::RoutingArgs;
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column, record, rows};
 use crate::output::{show, show_item};
@@ -129,7 +130,7 @@ pub struct RouteSetArgs {
     pub fall_back: bool,
     /// Comment, connection and output options.
     #[command(flatten)]
-    pub write: WriteArgs,
+    pub write: RoutingArgs,
 }
 
 /// Arguments of `region route delete`.
@@ -140,7 +141,7 @@ pub struct RouteDeleteArgs {
     pub countries: Vec<String>,
     /// Comment, connection and output options.
     #[command(flatten)]
-    pub write: WriteArgs,
+    pub write: RoutingArgs,
 }
 
 pub(crate) fn run(command: &RegionCommand, out: &mut dyn Write) -> Result<(), CliError> {
@@ -187,21 +188,24 @@ fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), CliError> {
             }
         }
     }
-    let route = client.call(&methods::SET_COUNTRY_ROUTE, &request)?;
-    show(&args.write.common.output, route.json(), out, |_| {
-        rows(ROUTES, std::slice::from_ref(&*route))
+    args.write.change(out, |client, out| {
+        let route = client.call(&methods::SET_COUNTRY_ROUTE, &request)?;
+        show(&args.write.common.output, route.json(), out, |_| {
+            rows(ROUTES, std::slice::from_ref(&*route))
+        })
     })
 }
 
 fn delete(args: &RouteDeleteArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let client = args.write.client()?;
-    args.countries.iter().try_for_each(|country| {
-        let request = DeleteCountryRouteRequest {
-            country: country.clone(),
-        };
-        let route = client.call(&methods::DELETE_COUNTRY_ROUTE, &request)?;
-        show_item(&args.write.common.output, route.json(), out, |_| {
-            format!("deleted the route for {country}\n")
+    args.write.change(out, |client, out| {
+        args.countries.iter().try_for_each(|country| {
+            let request = DeleteCountryRouteRequest {
+                country: country.clone(),
+            };
+            let route = client.call(&methods::DELETE_COUNTRY_ROUTE, &request)?;
+            show_item(&args.write.common.output, route.json(), out, |_| {
+                format!("deleted the route for {country}\n")
+            })
         })
     })
 }

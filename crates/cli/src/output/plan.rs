@@ -40,11 +40,13 @@ fn audited_verb(action: &str) -> Option<&'static str> {
         "download" => Some("downloaded"),
         "erase" => Some("erased"),
         "compact" => Some("compacted"),
+        "start" => Some("started"),
+        "end" => Some("ended"),
         _ => None,
     }
 }
 
-/// A download, an erasure or a compaction in the history. Its fields are facts, and so have no signs.
+/// A download, an erasure, a compaction or a guard in the history. Its fields are facts, and so have no signs.
 fn audit_entry(verb: &str, entry: &ObjectChange) -> String {
     let title = format!("{verb} {} {}", entry.kind, entry.id);
     let mut text = format!("* {}\n", Style::Bold.paint(title.trim_end()));

@@ -566,6 +566,7 @@ impl ProjectCatalog {
             | Event::Joining(_)
             | Event::Audited(_)
             | Event::HistoryCompacted(_)
+            | Event::Guard(_)
             | Event::TokensRevoked(_)
             | Event::Vault(_)
             | Event::ApiKey(_) => {}

@@ -118,6 +118,7 @@ fn transaction_events(
 /// [`Refusal`], for example if another project has taken a number or an id meanwhile.
 pub fn check_across_projects(cluster: &ClusterCatalog, envelope: &Envelope) -> Result<(), Refusal> {
     let own = cluster.view_or_closed(envelope.actor.project);
+    cluster.guards().check(envelope)?;
     project::check_events(cluster, &own, &envelope.events)?;
     project::check_claims(cluster, &own, &envelope.events)
 }

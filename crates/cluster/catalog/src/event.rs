@@ -16,7 +16,7 @@ use crate::TokensRevoked;
 use crate::joining::JoinEvent;
 use crate::trust::TrustEvent;
 use crate::vault::{Rotation, VaultEvent};
-use crate::{Actor, AuditEntry, Compaction, KeyEvent, Object, ObjectId};
+use crate::{Actor, AuditEntry, Compaction, GuardEvent, KeyEvent, Object, ObjectId};
 
 /// A change of the catalog. An event contains the complete new object, so that applying it needs no history.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -81,6 +81,8 @@ pub enum Event {
     Project(ProjectEvent),
     /// The history before a cut was dropped.
     HistoryCompacted(Box<Compaction>),
+    /// A guard has started or ended. It is the last event of its envelope.
+    Guard(Box<GuardEvent>),
     /// An event of a [`Transaction`](crate::Transaction) in another project than the actor's. Methods such as
     /// [`Self::object`] do not look inside, so that no code takes it for a change of the actor's own objects.
     InProject(ProjectId, Box<Self>),
@@ -281,7 +283,10 @@ impl Event {
     /// Whether the event changes the settings of the cluster, in whichever project it was decided.
     pub(crate) fn is_of_cluster(&self) -> bool {
         self.object_id().is_none()
-            && !matches!(self, Self::WebhookKeySet(_) | Self::PolicyTestsSet(_))
+            && !matches!(
+                self,
+                Self::WebhookKeySet(_) | Self::PolicyTestsSet(_) | Self::Guard(_)
+            )
     }
 
     fn object_ref(&self) -> Option<ObjectRef<'_>> {
@@ -316,6 +321,7 @@ impl Event {
             | Self::Audited(_)
             | Self::TokensRevoked(_)
             | Self::HistoryCompacted(_)
+            | Self::Guard(_)
             | Self::Project(_)
             | Self::InProject(..)
             | Self::ApiKey(_)
@@ -390,7 +396,16 @@ impl Envelope {
         Some(entry)
     }
 
-    /// Whether the envelope only has audit entries, revoked tokens, compactions, records of joins and certificates, or steps of a rotation of the
+    /// The start or the end of a guard, if the envelope has one.
+    #[must_use]
+    pub fn guard_event(&self) -> Option<&GuardEvent> {
+        let Event::Guard(event) = self.events.last()? else {
+            return None;
+        };
+        Some(event)
+    }
+
+    /// Whether the envelope only has audit entries, revoked tokens, compactions, the end of a guard, records of joins and certificates, or steps of a rotation of the
     /// vault key. The cluster writes those by itself at any time, and they change no setting, so they do not invalidate
     /// the revision that a client expects.
     #[must_use]
@@ -401,6 +416,7 @@ impl Envelope {
                 Event::Audited(_)
                     | Event::TokensRevoked(_)
                     | Event::HistoryCompacted(_)
+                    | Event::Guard(_)
                     | Event::Joining(_)
                     | Event::Trust(_)
                     | Event::Vault(_)

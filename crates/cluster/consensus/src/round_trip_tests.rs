@@ -87,7 +87,8 @@ fn envelopes() {
         "Envelope Actor Event HistoryCompacted ExportHead TokensRevoked ApiKeyEvent ApiKeyUpdate ApiKey ApiKeySpec
          AuditEntry JoinEvent JoinToken Enrolment InboundTrunk OutboundTrunk DispatchRule Account RouteSet Stamps SealedPin
          CountryRoute Webhook WebhookKey PolicyTests PolicyTest SealedUrl ProjectEvent Project TrustEvent Authorities
-         Authority PinnedKey VaultEvent VaultKeyRotated RulePinTag SecretsResealed ResealedSecret",
+         Authority PinnedKey VaultEvent VaultKeyRotated RulePinTag SecretsResealed ResealedSecret GuardEvent GuardTerms GuardEnd
+         GuardVerdict Guard GuardConclusion",
     )
     // See `codec/delta/tests.rs`.
     .except("Event.delta")

@@ -8,7 +8,8 @@ use std::sync::{Arc, Mutex};
 
 use prost::Message;
 use tandem_catalog::{
-    ClusterCatalog, DailyWrites, Event, KeyEvent, LogUsage, ProjectCatalog, ProjectEvent,
+    ClusterCatalog, DailyWrites, Event, GuardEvent, KeyEvent, LogUsage, ProjectCatalog,
+    ProjectEvent,
 };
 use tandem_model::{EventId, ProjectId, Revision};
 use tandem_tasks::lock;
@@ -320,6 +321,7 @@ fn all_objects(cluster: &ClusterCatalog) -> impl Iterator<Item = Event> {
             .into_iter()
             .chain(objects(cluster, catalog))
     });
+    let guards = cluster.guards().iter().cloned().map(GuardEvent::Restored);
     // The compaction comes first, where it finds nothing to forget.
     cluster
         .cut()
@@ -327,6 +329,7 @@ fn all_objects(cluster: &ClusterCatalog) -> impl Iterator<Item = Event> {
         .into_iter()
         .chain(of_projects)
         .chain(reservations.map(Event::Project))
+        .chain(guards.map(Box::new).map(Event::Guard))
 }
 
 /// Converts each object of a project to the event that would create it. The cluster's own settings are stored among the

@@ -87,13 +87,14 @@ fn disk_share(space: Space, used_bytes: u64) -> u64 {
 }
 
 /// A customer must be able to lock a thief out who has used up the budget. Each deletion or revocation follows a
-/// creation, which bounds them. An audit entry was checked before its action, and that action is done.
+/// creation, which bounds them. An audit entry was checked before its action, and that action is done. A guard
+/// starts only with a change, and must be able to end.
 fn is_always_recorded(event: &Event) -> bool {
     let is_deletion = event.object_id().is_some() && event.object().is_none();
     is_deletion
         || matches!(
             event,
-            Event::ApiKey(KeyEvent::Revoked(_)) | Event::Audited(_)
+            Event::ApiKey(KeyEvent::Revoked(_)) | Event::Audited(_) | Event::Guard(_)
         )
 }
 

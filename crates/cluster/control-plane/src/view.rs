@@ -6,7 +6,7 @@ use std::sync::Arc;
 use arc_swap::{ArcSwap, Guard};
 use futures::future::BoxFuture;
 use tandem_call_log::CallLog;
-use tandem_catalog::{ApiKeys, ClusterCatalog, Envelope, Event};
+use tandem_catalog::{ApiKeys, ClusterCatalog, Envelope, Event, Guards};
 use tandem_consensus::Observer;
 use tandem_dispatch::{CallsWithoutTrunk, ClusterRouting, Matcher};
 use tandem_model::{ProjectId, ProjectLimits, Revision, VaultKeyId};
@@ -35,6 +35,8 @@ pub(crate) struct View {
     /// Separate from `revision`, so that other changes do not wake every connection that waits for the revocation of
     /// its API key.
     api_keys: watch::Sender<ApiKeys>,
+    /// Separate too, so that a change without a guard wakes no task.
+    guards: watch::Sender<Guards>,
     metrics: Arc<dyn Metrics>,
     calls: CallLog,
     vault: Vault,
@@ -55,6 +57,7 @@ impl View {
             matcher: ArcSwap::new(matcher),
             revision: watch::Sender::new(Revision::ZERO),
             api_keys: watch::Sender::default(),
+            guards: watch::Sender::default(),
             metrics,
         }
     }
@@ -69,6 +72,10 @@ impl View {
 
     pub(crate) fn api_keys(&self) -> watch::Receiver<ApiKeys> {
         self.api_keys.subscribe()
+    }
+
+    pub(crate) fn guards(&self) -> watch::Receiver<Guards> {
+        self.guards.subscribe()
     }
 
     pub(crate) fn routing(&self) -> Guard<Arc<ClusterRouting>> {
@@ -90,6 +97,8 @@ impl View {
             .routing
             .load()
             .updated(Arc::clone(catalog), Arc::clone(&matcher));
+        // First, so that no failure of this revision is counted for the one before.
+        self.calls.set_revision(catalog.revision());
         self.routing.store(Arc::new(routing));
         self.matcher.store(matcher);
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
@@ -100,6 +109,9 @@ impl View {
         // Also before the revision, so that a key is refused by the time that its revocation is acknowledged.
         if !self.api_keys.borrow().is_clone_of(catalog.api_keys()) {
             self.api_keys.send_replace(catalog.api_keys().clone());
+        }
+        if !self.guards.borrow().is_clone_of(catalog.guards()) {
+            self.guards.send_replace(catalog.guards().clone());
         }
         let revision = catalog.revision();
         // After the matcher, so that a client that has waited for this revision finds calls routed by it.

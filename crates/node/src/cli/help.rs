@@ -19,7 +19,7 @@ const HEADINGS: [(&str, &str); 8] = [
         "call room participant agent stream recording webhook stats usage",
     ),
     ("Routing as files", "apply export import test what-if"),
-    ("Past changes", "history diff rollback"),
+    ("Past changes", "history diff rollback guard"),
     ("Access", "key project token login logout whoami context"),
     ("Cluster", "cluster vault backup restore"),
     ("This command", "version completion"),

@@ -3,6 +3,7 @@ import {useEffect, useState} from "preact/hooks";
 import {Alert, Badge, Button, Card, Empty, Field, Form, Segments} from "../../shared/components";
 import type {CatalogObject, Settings} from "../api/messages";
 import {useAction, useQuery} from "../api/query";
+import {GuardField} from "../history/Guards";
 import {MENU_KEY, WAIT_MUSIC, WAIT_TIMEOUT, withCreated, withTargetOnly} from "../rules/exits";
 import {link, route} from "../shell/location";
 import {CommentField, Confirm} from "../ui/dialogs";
@@ -45,9 +46,9 @@ function Editor({kind, id, draft, keep, onLeave}: EditorProps) {
     return review(kind, id, finish(kind, id, object), draft.revision);
   });
   const reviewed = reviewing.data;
-  const record = async (reviewed: Review) => {
-    const saved = await save(reviewed, draft.comment);
-    toast(`Saved as revision ${saved.revision}.`);
+  const record = async (reviewed: Review, guard?: string) => {
+    const saved = await save(reviewed, draft.comment, guard);
+    toast(`Saved as revision ${saved.revision}${guard ? `, and guarded for ${guard}` : ""}.`);
     // A new name also changes the rules that lead to this one, so the first change may be one of theirs.
     onLeave({id: id || saved.changes[0]?.id, object: reviewed.draft.objects[0]});
   };
@@ -96,11 +97,12 @@ function Editor({kind, id, draft, keep, onLeave}: EditorProps) {
           title="Review changes"
           verb="Save"
           disabled={reviewed.plan.changes.length === 0}
-          onConfirm={() => record(reviewed)}
+          onConfirm={({guard}) => record(reviewed, guard)}
           onClose={reviewing.reset}
         >
           <ReviewView review={reviewed} />
           <CommentField value={draft.comment} onValue={(comment) => keep({...draft, comment})} />
+          <GuardField />
         </Confirm>
       )}
     </Card>

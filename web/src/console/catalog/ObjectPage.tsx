@@ -8,6 +8,7 @@ import {may} from "../api/session";
 import {RulePath} from "../paths/PathPicture";
 import {PeriodPicker} from "../statistics/period";
 import {TrunkStats} from "../statistics/TrunkStats";
+import {GuardField, guardHeaders} from "../history/Guards";
 import {Timeline} from "../history/Timeline";
 import {CarrierCard} from "../numbers/CarrierCard";
 import {TrunkNumbers} from "../numbers/NumberTable";
@@ -88,11 +89,11 @@ function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
 }
 
 function WriteActions({kind, id, title}: {kind: Kind; id: string; title: string}) {
-  const remove = async ({comment}: Record<string, string>) => {
+  const remove = async ({comment, guard}: Record<string, string>) => {
     const {headers} = await request(
       kind.deleteMethod,
       {[kind.deleteField ?? kind.idField]: id},
-      {headers: {"Tandem-Comment": encodeURIComponent(comment)}},
+      {headers: {"Tandem-Comment": encodeURIComponent(comment), ...(await guardHeaders(guard))}},
     );
     location.hash = link(kind.section);
     noteWrite(headers.get("Tandem-Revision") ?? "0");
@@ -102,6 +103,7 @@ function WriteActions({kind, id, title}: {kind: Kind; id: string; title: string}
     <Confirm title={`Delete ${title}?`} verb="Delete" destructive onConfirm={remove} onClose={close}>
       New calls no longer use this {kind.label}. You can restore it from the history.
       <CommentField />
+      <GuardField />
     </Confirm>
   );
   return (

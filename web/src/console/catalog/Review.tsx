@@ -7,6 +7,7 @@ import {useQuery} from "../api/query";
 import {partiesOf} from "../calls/CallTable";
 import {describeRouting} from "../calls/ExplanationView";
 import {PlanView} from "../history/Changes";
+import {guardHeaders} from "../history/Guards";
 import {Loaded, Missing} from "../ui/feedback";
 import {Prose, count, number} from "../ui/format";
 import type {Kind} from "./kinds";
@@ -32,12 +33,13 @@ export async function review(kind: Kind, id: string, object: CatalogObject, sinc
 }
 
 /** Records exactly the reviewed changes. Revisions count for the whole catalog, so unrelated writes cause a retry. */
-export async function save({draft, plan}: Review, comment: string) {
+export async function save({draft, plan}: Review, comment: string, guard?: string) {
+  const options = guard ? {headers: await guardHeaders(guard)} : undefined;
   const effect = ({changes}: typeof plan) => JSON.stringify(changes.map(({action, fields}) => [action, fields]));
   let current = plan;
   for (let attempt = 0; attempt < MAX_SAVE_ATTEMPTS && effect(current) === effect(plan); attempt++) {
     try {
-      const saved = await admin("Apply", {draft, comment, expected_revision: current.revision});
+      const saved = await admin("Apply", {draft, comment, expected_revision: current.revision}, options);
       noteWrite(saved.revision);
       return saved;
     } catch (error) {

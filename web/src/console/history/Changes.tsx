@@ -10,8 +10,9 @@ import {actionOf, kindOf} from "./summary";
 /** A rollback may change every object of the catalog. */
 const MAX_SHOWN_CHANGES = 100;
 
-/** Whether a change is a download, an erasure or a compaction, which changes no setting and cannot be undone. */
-export const isAuditEntry = ({action}: ObjectChange) => ["download", "erase", "compact"].includes(action);
+/** Whether a change is a download, an erasure, a compaction or a step of a guard, which changes no setting and cannot be undone. */
+export const isAuditEntry = ({action}: ObjectChange) =>
+  ["download", "erase", "compact", "start", "end"].includes(action);
 
 /** Only the actor of a person has this prefix. Any token can claim an identity, so its API key is shown too. */
 const PERSON_PREFIX = "oidc:";

@@ -9,6 +9,7 @@ import {bindParameter, link, route, setParameters} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {Page} from "../ui/layout";
 import {Changes} from "./Changes";
+import {GuardsCard} from "./Guards";
 import {Timeline} from "./Timeline";
 
 const KIND_OPTIONS = {
@@ -58,6 +59,7 @@ export function HistoryPage() {
           </Button>
         )}
       </div>
+      <GuardsCard />
       <Timeline title="Revisions" scope={scope} allProjects={!id && showsAllProjects()} />
     </Page>
   );

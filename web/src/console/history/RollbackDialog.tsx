@@ -5,18 +5,19 @@ import {useAction} from "../api/query";
 import {CommentField, Confirm} from "../ui/dialogs";
 import {Failure, Loaded, toast} from "../ui/feedback";
 import {PlanView} from "./Changes";
+import {GuardField, guardHeaders} from "./Guards";
 
 /** Shows the plan of a RollbackRequest, and records it only if the catalog has not changed since. */
 export function RollbackDialog({title, request, onClose}: {title: string; request: object; onClose(): void}) {
   // Not a query, because the plan must not change while the user confirms it.
   const plan = useAction(() => dryRun("Rollback", request));
   useEffect(() => void plan.run(), []);
-  const rollBack = async ({comment}: Record<string, string>) => {
+  const rollBack = async ({comment, guard}: Record<string, string>) => {
     try {
       const {revision} = await admin(
         "Rollback",
         {...request, comment},
-        {headers: {"Tandem-Expected-Revision": plan.data!.revision}},
+        {headers: {"Tandem-Expected-Revision": plan.data!.revision, ...(await guardHeaders(guard))}},
       );
       noteWrite(revision);
       toast(`Rolled back as revision ${revision}.`);
@@ -37,6 +38,7 @@ export function RollbackDialog({title, request, onClose}: {title: string; reques
     >
       {plan.error ? <Failure error={plan.error} /> : <Loaded query={plan}>{(plan) => <PlanView {...plan} />}</Loaded>}
       <CommentField />
+      <GuardField />
     </Confirm>
   );
 }

@@ -47,6 +47,8 @@ function EntryBody({entry: {revision, changes, changes_left_out, project}, scope
       </div>
     );
   }
+  // An undo leaves the guard of its revision alone.
+  const settings = changes.length > 1 ? changes.filter(({kind}) => kind !== "guard") : changes;
   const undo = {title: `Undo revision ${revision}?`, request: {...scope, undo: revision}};
   const restore = {title: `Restore revision ${revision}?`, request: {...scope, to: revision}};
   return (
@@ -62,7 +64,7 @@ function EntryBody({entry: {revision, changes, changes_left_out, project}, scope
           <GitCompare size={16} />
           Compare with now
         </a>
-        {may.value.write && changes.every(mayUndo) && (
+        {may.value.write && settings.every(mayUndo) && (
           <>
             <Button icon={Undo2} disabled={isOldest} onClick={() => onRollback(undo)}>
               Undo

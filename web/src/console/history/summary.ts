@@ -8,6 +8,8 @@ export const ACTIONS = {
   download: {tone: "secondary", planned: "Download", done: "Downloaded"},
   erase: {tone: "warning", planned: "Erase", done: "Erased"},
   compact: {tone: "warning", planned: "Compact", done: "Compacted"},
+  start: {tone: "secondary", planned: "Start", done: "Started"},
+  end: {tone: "secondary", planned: "End", done: "Ended"},
 } as const;
 /** The most objects, and the most settings of a project, that a summary names. */
 const MAX_NAMED = 3;
@@ -24,6 +26,8 @@ function describe(change: ObjectChange) {
   const {kind, action, fields} = change;
   if (kind === "projects")
     return fields[0].after === "true" ? "Required reserved numbers" : "Stopped requiring reserved numbers";
+  if (kind === "guard" && action === "end")
+    return `Ended the guard of revision ${change.id} (${JSON.parse(fields[0].after)})`;
   const subject = `${actionOf(change).done} ${kindOf(change)} ${change.name || change.id}`.trimEnd();
   if (kind !== "project" || action !== "update") return subject;
   return `${subject} (${listed(fields.map(({path}) => path.replace("limits.", "").replaceAll("_", " ")))})`;

@@ -6,6 +6,7 @@
 mod answer;
 mod audience;
 mod carriers;
+mod guards;
 mod members;
 
 use std::sync::Arc;
@@ -71,6 +72,7 @@ impl HealthChecks {
         let status = self.cluster.status();
         problems.extend(self.local_problems(&status));
         problems.extend(members::shared(&status, &self.forwarder.other_members()));
+        problems.extend(self.guard_problems());
         problems
     }
 
@@ -104,6 +106,7 @@ impl HealthChecks {
         }
         let mut shared = of_catalog?;
         shared.extend(members::shared(&status, &running));
+        shared.extend(self.guard_problems());
         shared.extend(members::not_asked(&unasked, &running, audience.project()));
         response
             .problems
@@ -151,6 +154,11 @@ impl HealthChecks {
         let findings = self.diagnosis.node_findings().into_iter();
         problems.extend(findings.map(|finding| to_problem(ProjectId::DEFAULT, finding)));
         problems
+    }
+
+    fn guard_problems(&self) -> Vec<Problem> {
+        let cluster = self.plane.cluster_catalog();
+        guards::problems(cluster.guards(), tandem_telemetry::now()).collect()
     }
 
     async fn catalog_problems(&self, projects: ProjectScope) -> Result<Vec<Problem>, ApiError> {

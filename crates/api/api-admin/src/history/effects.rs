@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use tandem_api_base::ApiError;
+use tandem_api_base::commands::Commands;
+use tandem_api_base::context::Context;
 use tandem_catalog::{ClusterCatalog, Command, Event, ProjectEvent};
 use tandem_control_plane::history::{Filter, History};
 use tandem_control_plane::{ControlPlane, Vault};
@@ -18,11 +20,13 @@ use crate::objects::change::change;
 /// The refusal of the command.
 pub(crate) fn planned(
     plane: &ControlPlane,
+    commands: &Commands,
+    context: &Context,
     command: &Command,
-    expected: Option<Revision>,
 ) -> Result<(Revision, Vec<wire::ObjectChange>), ApiError> {
     let cluster = plane.cluster_catalog();
-    let envelope = plane.dry_run(&cluster, command, expected)?;
+    let envelope = plane.dry_run(&cluster, command, context.expected_revision)?;
+    commands.check_guard(context, &envelope.events)?;
     let changes = envelope
         .events
         .iter()

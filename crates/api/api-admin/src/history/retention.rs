@@ -32,6 +32,14 @@ pub async fn compact_regularly(plane: ControlPlane, retention: Duration) {
 }
 
 async fn compact(plane: &ControlPlane, until: Timestamp) -> Result<(), ApiError> {
+    // A running guard needs the state before its change.
+    let until = plane
+        .cluster_catalog()
+        .guards()
+        .iter()
+        .filter(|guard| guard.is_running())
+        .map(|guard| guard.started_at.saturating_sub(Duration::from_nanos(1)))
+        .fold(until, Ord::min);
     while let Some(target) = plane
         .read_history(move |history| due_cut(history, until))
         .await?

@@ -72,8 +72,7 @@ impl HistoryService {
         if let Command::Rollback(rollback) = command {
             return self.plan_objects(context, rollback);
         }
-        let (revision, changes) =
-            effects::planned(&self.plane, &command, context.expected_revision)?;
+        let (revision, changes) = effects::planned(&self.plane, &self.commands, context, &command)?;
         Ok(wire::RollbackResponse {
             changes,
             revision: revision.0,
@@ -100,6 +99,7 @@ impl HistoryService {
         // The log also checks the required tests, and the projects to which a trunk is lent.
         self.plane
             .dry_run(&cluster, &command, context.expected_revision)?;
+        self.commands.check_guard(context, &plan.events)?;
         context.warnings.add(
             &self
                 .warnings

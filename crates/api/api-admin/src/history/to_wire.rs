@@ -14,6 +14,7 @@ use tandem_wire::admin as wire;
 
 use crate::audit_to_wire::{audit_entry, history_compacted, tokens_revoked};
 use crate::changes_to_wire::policy_test;
+use crate::guards_to_wire::guard_change;
 use crate::join_tokens::to_wire::join_change;
 use crate::{keys, objects};
 
@@ -151,6 +152,7 @@ fn setting(event: &Event) -> Option<wire::ObjectChange> {
         Event::ApiKey(event) => Some(keys::change::change(event)),
         Event::Project(event) => Some(project_change(event)),
         Event::HistoryCompacted(event) => Some(history_compacted(event.cut)),
+        Event::Guard(event) => Some(guard_change(event)),
         Event::TokensRevoked(event) => Some(tokens_revoked(event)),
         Event::PolicyTestsSet(tests) => Some(required_tests(tests)),
         Event::InboundTrunkCreated(_)

@@ -1,7 +1,7 @@
 //! Decides for each kind of event whether an undo takes it back.
 
 use tandem_api_base::ApiError;
-use tandem_catalog::{Event, ProjectEvent};
+use tandem_catalog::{Event, GuardEvent, GuardOutcome, ProjectEvent};
 use tandem_control_plane::history::Entry;
 use tandem_model::{ProjectState, Revision};
 
@@ -48,6 +48,15 @@ fn obstacle(event: &Event) -> Option<&'static str> {
         Event::HistoryCompacted(_) => {
             "is a compaction, which cannot be undone: find the change with `tandem history`"
         }
+        Event::Guard(event) => match &**event {
+            GuardEvent::Ended(_, verdict) if verdict.outcome != GuardOutcome::Undone => {
+                "only ends a guard, which cannot be undone: find the guarded revision with `tandem guard list`"
+            }
+            // The other events of the revision are undone, and its guard stays as it is.
+            GuardEvent::Started(_) | GuardEvent::Ended(..) | GuardEvent::Restored(_) => {
+                return None;
+            }
+        },
         Event::InProject(_, local) => return obstacle(local),
         // It comes with the first webhook, and stays for the next one: receivers have its public key.
         Event::WebhookKeySet(_) => return None,

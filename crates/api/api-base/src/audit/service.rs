@@ -78,6 +78,7 @@ pub(super) async fn submit(
         command: Command::Audit(entry.clone()),
         comment: "".into(),
         expected_revision: None,
+        guard: None,
         event_id: Some(envelope.event_id.clone()),
     };
     match plane.request(request).await {

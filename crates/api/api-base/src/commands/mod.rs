@@ -4,6 +4,7 @@
 //! write. The Raft leader *decides* a write: it records or refuses it.
 
 mod destinations;
+mod guards;
 mod repeats;
 mod results;
 pub mod targets;
@@ -140,6 +141,7 @@ impl Commands {
             comment: context.comment.clone(),
             expected_revision: context.expected_revision,
             event_id: context.event_id.clone(),
+            guard: self.guard_event(context)?,
         };
         let receipt = match context.digest.get() {
             // Boxed, because every method that writes contains this future.
@@ -164,7 +166,9 @@ impl Commands {
         ) {
             context.is_decided.store(true, Ordering::Relaxed);
         }
-        Ok(receipt?)
+        let receipt = receipt?;
+        guards::report(context, &receipt);
+        Ok(receipt)
     }
 
     /// Checks the servers that a command names, in the project of `plane`.

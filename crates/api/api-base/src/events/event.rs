@@ -106,12 +106,27 @@ impl Event {
     pub fn with_id_of_end(self, call: &CallId, started: Timestamp) -> Self {
         // The start is part of it, because a repeated idempotency key gives a later call the same id.
         let text = format!("{:?}/{call}/{}", self.format, started.unix_nanos);
+        self.with_id_from(&text)
+    }
+
+    /// Derives the id from a text, so that every node gives the event the same one.
+    #[must_use]
+    pub fn with_id_from(self, text: &str) -> Self {
         // FNV-1a, because all releases must compute the same.
         let hash = text.bytes().fold(FNV_OFFSET_BASIS, |hash, octet| {
             (hash ^ u128::from(octet)).wrapping_mul(FNV_PRIME)
         });
         Self {
             id: Some(event_id(hash)),
+            ..self
+        }
+    }
+
+    /// Sends an event without a room or call to the receivers of a project.
+    #[must_use]
+    pub fn in_project(self, project: ProjectId) -> Self {
+        Self {
+            project: project.to_field(),
             ..self
         }
     }

@@ -9,7 +9,7 @@ use tandem_wire::internal as wire;
 use tokio::sync::mpsc;
 use tonic::{Status, Streaming};
 
-use super::message::{answer, read_request, unreadable};
+use super::message::{GUARDED, answer, read_request, unreadable};
 use crate::ApiError;
 use crate::keys::KeyRing;
 use crate::request::{Reply, Request};
@@ -81,6 +81,7 @@ async fn call(
     mut message: wire::CallRequest,
 ) -> Result<Reply, ApiError> {
     let service = std::mem::take(&mut message.service);
+    let service = service.strip_prefix(GUARDED).unwrap_or(&service);
     let method = std::mem::take(&mut message.method);
     let traceparent = message.headers.remove(TRACEPARENT).unwrap_or_default();
     let hop = Hop {
@@ -90,7 +91,7 @@ async fn call(
     };
     let request = read_request(message)?;
     traced(spans::request(&traceparent), async {
-        let served = methods.call_locally(&service, &method, request, hop).await;
+        let served = methods.call_locally(service, &method, request, hop).await;
         served.unwrap_or_else(|| Err(unreadable("method")))
     })
     .await

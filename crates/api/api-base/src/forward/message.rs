@@ -16,7 +16,7 @@ use tonic::Status;
 
 use super::key_limits;
 use crate::auth::Caller;
-use crate::context::{COMMENT, Context};
+use crate::context::{COMMENT, Context, GUARD, guard_duration};
 use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::{ApiError, Code};
 
@@ -28,6 +28,10 @@ const MAY_BE_REPEAT: &str = "tandem-may-be-repeat";
 const ORIGIN: &str = "tandem-origin";
 const EXPECTED: &str = "tandem-expected-revision";
 
+/// Precedes the service of a request with a guard. Release 0.4.0 would ignore the header and make the change without its
+/// guard, but it refuses an unknown service.
+pub(super) const GUARDED: &str = "guarded:";
+
 /// The forwarded form of a request, and the encoding of its answer.
 ///
 /// # Errors
@@ -38,8 +42,9 @@ pub(super) fn write_request(
 ) -> Result<(Encoding, wire::CallRequest), ApiError> {
     let (service, method) = name;
     let encoding = request.encoding.clone()?;
+    let prefix = request.context.guard.map_or("", |_| GUARDED);
     let message = wire::CallRequest {
-        service: service.to_owned(),
+        service: [prefix, service].concat(),
         method: method.to_owned(),
         content_type: encoding.name().to_owned(),
         body: request.body.clone(),
@@ -60,6 +65,12 @@ fn headers(context: &Context) -> BTreeMap<String, String> {
         (MAY_BE_REPEAT, context.has_idempotency_key.then(String::new)),
         (ORIGIN, context.origin.as_ref().map(Origin::encode)),
         (COMMENT, comment.map(str::to_owned)),
+        (
+            GUARD,
+            context
+                .guard
+                .map(|duration| format!("{}s", duration.as_secs())),
+        ),
         (TRACEPARENT, spans::traceparent()),
     ];
     headers
@@ -86,6 +97,7 @@ pub(super) fn read_request(message: wire::CallRequest) -> Result<Request, ApiErr
             .map(Revision),
         origin: header(ORIGIN).and_then(|text| Origin::decode(text)),
         comment: header(COMMENT).map_or("", String::as_str).into(),
+        guard: guard_duration(header(GUARD).map_or("", String::as_str))?,
         // The node that the client has asked has waited for the revision already.
         wait_revision: None,
         event_id: event_id.map_err(|_| unreadable("name"))?,
@@ -118,6 +130,7 @@ pub(super) fn answer(served: Result<Reply, ApiError>) -> wire::CallResponse {
         Ok(reply) => Outcome::Answer(wire::Answer {
             body: reply.body,
             revision: reply.revision.map(|revision| revision.0),
+            guard: reply.guard.map(|revision| revision.0),
             warnings: reply.warnings,
         }),
         Err(error) => Outcome::Error(error_to_wire(error)),
@@ -153,6 +166,7 @@ pub(super) fn read_answer(
             encoding,
             body: answer.body,
             revision: answer.revision.map(Revision),
+            guard: answer.guard.map(Revision),
             warnings: answer.warnings,
         }),
         Some(Outcome::Error(error)) => Err(error_from_wire(error)),

@@ -1,12 +1,13 @@
 //! Round trips of a forwarded request, and of its answer.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tandem_model::KeyLimits;
 use tandem_round_trip::{RoundTrips, assert_same_fields, fill, samples};
 
 use super::key_limits;
-use super::message::{answer, read_answer, read_request, write_request};
+use super::message::{GUARDED, answer, read_answer, read_request, write_request};
 use crate::context::Context;
 use crate::request::{Encoding, Reply, Request};
 use crate::{ApiError, Code};
@@ -15,11 +16,13 @@ samples! { s,
     enum Encoding { Json, Protobuf }
     struct Context {
         caller, origin, comment, expected_revision, event_id, has_idempotency_key, is_forwarded: true,
+        guard: s.maybe(|s| Duration::from_secs(s.within(10..86_400))),
         // These are about the node that has the client's connection, and about its own attempts.
         wait_revision: None, deadline: None, max_page_len: None, has_no_host: false, is_trial: false,
+        guarded_revision: Arc::default(), ended_guard: None,
         is_decided: Arc::default(), digest: Arc::default(), missing_nodes: Default::default(), warnings: Default::default(),
     }
-    struct Reply { encoding, body, revision, warnings }
+    struct Reply { encoding, body, revision, guard, warnings }
     struct ApiError {
         code: s.pick(&[Code::NotFound, Code::Unauthenticated, Code::Internal]), message,
         meta: s.list(|s| (s.any::<String>().into(), s.any())),
@@ -45,7 +48,9 @@ fn request() {
 
             let message = s.send(&message);
 
-            assert_eq!((&message.service, &message.method), (&service, &method));
+            let prefix = request.context.guard.map_or("", |_| GUARDED);
+            assert_eq!(message.service, format!("{prefix}{service}"));
+            assert_eq!(message.method, method);
             let read = read_request(message).expect("valid");
             request.context.caller.forwarded_limits =
                 (limits != KeyLimits::default()).then(|| Arc::new(limits));
@@ -64,7 +69,7 @@ fn response() {
         let (reply, error): (Reply, ApiError) = s.any();
         let read =
             read_answer(reply.encoding, s.send(&answer(Ok(reply.clone())))).expect("an answer");
-        assert_same_fields! { read, reply, Reply { encoding, body, revision, warnings } };
+        assert_same_fields! { read, reply, Reply { encoding, body, revision, guard, warnings } };
         let read = read_answer(reply.encoding, s.send(&answer(Err(error.clone()))));
         assert_eq!(read.err(), Some(error));
     });

@@ -27,7 +27,7 @@ use crate::auth::Caller;
 use crate::bounds::check_lists;
 use crate::call_scope::CallScope;
 use crate::commands::Commands;
-use crate::context::Context;
+use crate::context::{Context, GUARD};
 use crate::forward::Forwarder;
 use crate::forward::other_nodes::is_unknown_call;
 use crate::projects::{PerProject, check_default};
@@ -69,6 +69,18 @@ impl Entry {
     #[must_use]
     pub fn method(self) -> &'static Method {
         self.method
+    }
+
+    /// Refuses a guard unless the method only submits a command. The decision of that command refuses it for the rest.
+    fn check_guard(self, context: &Context) -> Result<(), ApiError> {
+        let submits_command = !self.is_of_cluster && self.method.served_by == ServedBy::Leader;
+        if context.guard.is_none() || submits_command {
+            return Ok(());
+        }
+        let name = self.method.name.1;
+        let text =
+            format!("{name} changes no routing, so it cannot have a guard: leave out {GUARD}");
+        Err(ApiError::invalid(text).with("field", GUARD))
     }
 }
 
@@ -155,6 +167,7 @@ impl Dispatcher {
                 .time_limit
                 .timeout(head.timeout, self.usual_timeout);
             let serving = async {
+                entry.check_guard(&head.context)?;
                 let mut request = Request {
                     context: head.context.with_timeout(timeout),
                     encoding: head.encoding,
@@ -298,6 +311,7 @@ impl Dispatcher {
                 served => served,
             },
         }?;
+        reply.guard = context.guarded_revision.get().copied();
         reply.warnings.extend(context.warnings.take());
         Ok(reply)
     }

@@ -140,6 +140,7 @@ impl Encoding {
             Self::Protobuf => answer.message.encode_to_vec(),
         };
         Ok(Reply {
+            guard: None,
             encoding: self,
             body: body.into(),
             revision: answer.revision,

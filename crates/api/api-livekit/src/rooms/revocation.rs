@@ -75,6 +75,7 @@ impl TokenRevoker {
             command: Command::RevokeTokens(revocation, confirmed_now),
             comment: context.comment.clone(),
             expected_revision: None,
+            guard: None,
             event_id: None,
         };
         let revision = self.plane.request(request).await?.revision;

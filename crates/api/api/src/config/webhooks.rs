@@ -44,5 +44,6 @@ impl LiveKitWebhooks {
         "call_transfer_failed",
         "call_ended",
         "source_locked_out",
+        "guard_ended",
     ];
 }

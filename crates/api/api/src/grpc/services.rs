@@ -11,7 +11,7 @@ use futures::stream::BoxStream;
 use futures::{FutureExt as _, StreamExt as _};
 use prost::Message as _;
 use tandem_api_admin::{CallStreams, GatewayStreams, Step, Steps, Watchers};
-use tandem_api_base::context::{Context, NO_TEXT};
+use tandem_api_base::context::{Context, GUARD, NO_TEXT};
 use tandem_api_base::http_request::{MAX_ANONYMOUS_BODY_LEN, client_address};
 use tandem_api_base::methods::dispatcher::{Dispatcher, Entry, RequestHead};
 use tandem_api_base::request::{Encoding, Reply, WARNING};
@@ -211,6 +211,9 @@ fn answered(answer: Reply) -> Response<Bytes> {
         response
             .metadata_mut()
             .insert("tandem-revision", revision.0.into());
+    }
+    if let Some(guarded) = answer.guard {
+        response.metadata_mut().insert(GUARD, guarded.0.into());
     }
     response
 }

@@ -82,6 +82,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "ListHistory",
             "GetObjects",
             "Diff",
+            "ListGuards",
             "ClusterStatus",
             "ListGateways",
         ],

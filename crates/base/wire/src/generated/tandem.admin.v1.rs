@@ -988,6 +988,9 @@ pub struct PolicyTestCall {
     /// The keys that the caller presses, one for each menu.
     #[prost(string, tag = "8")]
     pub keys: ::prost::alloc::string::String,
+    /// The region of the gateway that gets the call. If empty, shares of a split that are limited to a region do not apply.
+    #[prost(string, tag = "9")]
+    pub region: ::prost::alloc::string::String,
 }
 /// At least one field must be set.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1425,6 +1428,7 @@ pub struct RuleLink {
     #[prost(string, tag = "3")]
     pub exit: ::prost::alloc::string::String,
     /// The calls that take it, in words, such as "key 1", "after 1m" or "outside Mo-Fr 09:00-17:00 (Europe/Berlin)".
+    /// A split has a link for each of its rules, such as "key 1: 10% of callers".
     #[prost(string, tag = "4")]
     pub condition: ::prost::alloc::string::String,
     /// The rule at which they continue. Both are empty for other targets.
@@ -1534,6 +1538,9 @@ pub struct ExplainRequest {
     /// The keys that the caller presses, one for each menu. The dry run stops at the menu after the last one.
     #[prost(string, tag = "87")]
     pub keys: ::prost::alloc::string::String,
+    /// The region of the gateway that gets the call, for splits. That of the node which answers if empty.
+    #[prost(string, tag = "88")]
+    pub region: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ExplainInviteRequest {
@@ -1718,6 +1725,9 @@ pub struct CallRouting {
     /// As in ExplainResponse.
     #[prost(message, repeated, tag = "7")]
     pub path: ::prost::alloc::vec::Vec<RuleHop>,
+    /// The destination at the end of the path, with the agent that a split gives this caller. Absent if the call reaches none.
+    #[prost(message, optional, tag = "8")]
+    pub destination: ::core::option::Option<RuleDestination>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WhatIfRequest {
@@ -1771,7 +1781,7 @@ pub struct ChangedCall {
     pub to: ::prost::alloc::string::String,
     #[prost(string, tag = "6")]
     pub source: ::prost::alloc::string::String,
-    /// One or more of "outcome", "trunk", "path" and "room".
+    /// One or more of "outcome", "trunk", "path", "room" and "destination".
     #[prost(string, repeated, tag = "7")]
     pub changes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Without the draft.
@@ -1894,6 +1904,69 @@ pub struct FloatingIp {
     /// The nodes to which the address may move, including those that have it.
     #[prost(uint64, repeated, tag = "3")]
     pub candidate_ids: ::prost::alloc::vec::Vec<u64>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListGuardsRequest {
+    /// Only the guard of this revision. 0 for all.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// Includes the guards of all projects. Only for keys that act in all projects.
+    #[prost(bool, tag = "2")]
+    pub all_projects: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListGuardsResponse {
+    /// The running guards, and the last 32 of each project that have ended. The latest revision comes first.
+    #[prost(message, repeated, tag = "1")]
+    pub guards: ::prost::alloc::vec::Vec<Guard>,
+    /// Whether a member runs a release without guards. Such a node would ignore the header, so do not send it.
+    #[prost(bool, tag = "2")]
+    pub needs_upgrade: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Guard {
+    /// The guarded revision.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// The id of its project, or "default".
+    #[prost(string, tag = "2")]
+    pub project: ::prost::alloc::string::String,
+    /// The API key or person that has made the change.
+    #[prost(string, tag = "3")]
+    pub author: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "4")]
+    pub started_at: ::core::option::Option<crate::well_known::Timestamp>,
+    #[prost(uint32, tag = "5")]
+    pub duration_seconds: u32,
+    /// The rest of the duration by the node's clock. 0 once the guard has ended.
+    #[prost(uint32, tag = "6")]
+    pub seconds_left: u32,
+    /// "running", or the outcome:
+    ///
+    /// * "passed": the change stays, as its calls did not fail more often than before
+    /// * "undone": clearly more calls failed, and `end_revision` has undone the change
+    /// * "inconclusive": the change stays, as there were too few calls for a verdict
+    /// * "superseded": a later change has touched the same objects, so nothing was undone
+    /// * "blocked": the change could not be undone, for example because its author has lost the right to
+    #[prost(string, tag = "7")]
+    pub state: ::prost::alloc::string::String,
+    /// The outcome in words, with its statistics. Empty while the guard runs, like the following fields.
+    #[prost(string, tag = "8")]
+    pub explanation: ::prost::alloc::string::String,
+    /// The revision that has recorded the outcome.
+    #[prost(uint64, tag = "9")]
+    pub end_revision: u64,
+    #[prost(message, optional, tag = "10")]
+    pub ended_at: ::core::option::Option<crate::well_known::Timestamp>,
+    /// The affected calls since the change, and in the time before it.
+    #[prost(uint64, tag = "11")]
+    pub calls: u64,
+    #[prost(uint64, tag = "12")]
+    pub failed_calls: u64,
+    #[prost(uint64, tag = "13")]
+    pub calls_before: u64,
+    #[prost(uint64, tag = "14")]
+    pub failed_calls_before: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListHistoryRequest {
@@ -2514,6 +2587,27 @@ pub struct CallStatsGroup {
     /// For a rule: the hosts of its voice URL, bot and routing callback, and its agents, with commas between them.
     #[prost(string, tag = "6")]
     pub application: ::prost::alloc::string::String,
+    /// For a rule: how its calls have left it in the whole period, the most frequent way first. A call that returns to the
+    /// rule counts once for each way that it has taken.
+    #[prost(message, repeated, tag = "7")]
+    pub exits: ::prost::alloc::vec::Vec<RuleExitStats>,
+    /// For a rule: the calls that have ended there, and not at one of its targets.
+    #[prost(uint64, tag = "8")]
+    pub ended_here: u64,
+}
+/// The calls that have left a rule by one exit for one target.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RuleExitStats {
+    /// As in RuleHop, such as "key-1" or "wait".
+    #[prost(string, tag = "1")]
+    pub exit: ::prost::alloc::string::String,
+    /// Both are empty for a target that is not a rule. The name is also empty if the rule was deleted.
+    #[prost(string, tag = "2")]
+    pub next_rule_id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub next_rule_name: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub calls: u64,
 }
 #[derive(Clone, Copy, PartialEq, ::prost::Message)]
 pub struct CallStatsStep {
@@ -2526,7 +2620,7 @@ pub struct CallStatsStep {
 #[derive(Clone, Copy, PartialEq, ::prost::Message)]
 pub struct CallStats {
     /// Calls of a trunk or an account. Refused calls of strangers do not count. A trunk also counts the calls that it has
-    /// failed and that have gone on to another trunk.
+    /// failed and that have gone on to another trunk. A rule counts every call that has reached it, also from another rule.
     #[prost(uint64, tag = "1")]
     pub attempts: u64,
     #[prost(uint64, tag = "2")]
@@ -2575,7 +2669,7 @@ pub struct CallStats {
     /// How often an agent has talked on through a second or more of its peer's speech.
     #[prost(uint64, tag = "16")]
     pub ignored_interruptions: u64,
-    /// The failed calls by their `blame`, whether answered or not.
+    /// The failed calls by their `blame`, whether answered or not. A rule has those that failed there, even if they went on.
     #[prost(uint64, tag = "17")]
     pub caller_failures: u64,
     #[prost(uint64, tag = "18")]
@@ -2910,6 +3004,7 @@ pub struct ListCallsRequest {
     /// The call's trunk, or one that it has tried before. `final_status` is then the status at that trunk.
     #[prost(string, tag = "7")]
     pub trunk_id: ::prost::alloc::string::String,
+    /// The rule that has matched the call, or one at which it has continued.
     #[prost(string, tag = "8")]
     pub rule_id: ::prost::alloc::string::String,
     #[prost(string, tag = "9")]
@@ -3709,7 +3804,7 @@ pub struct ChangeEvent {
     pub in_project: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(
         oneof = "change_event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 170, 171, 100, 101, 102"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 160, 170, 171, 172, 100, 101, 102"
     )]
     pub kind: ::core::option::Option<change_event::Kind>,
 }
@@ -3781,6 +3876,9 @@ pub mod change_event {
         /// The older history was dropped. It changes no setting.
         #[prost(message, tag = "171")]
         HistoryCompacted(super::ObjectChange),
+        /// A guard has started or ended, as in the history.
+        #[prost(message, tag = "172")]
+        Guard(super::ObjectChange),
         #[prost(message, tag = "100")]
         KeyCreated(super::Key),
         #[prost(message, tag = "101")]
@@ -5820,6 +5918,31 @@ pub mod admin_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "Rollback"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists the guards that watch changes, and the outcomes of the latest ones.
+        pub async fn list_guards(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListGuardsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListGuardsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/ListGuards",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "ListGuards"));
             self.inner.unary(req, path, codec).await
         }
         /// Drops the older history of all projects on all nodes, for ever.

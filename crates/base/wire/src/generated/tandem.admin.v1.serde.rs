@@ -3228,6 +3228,9 @@ impl serde::Serialize for CallRouting {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallRouting", len)?;
         if true {
             struct_ser.serialize_field("verdict", &self.verdict)?;
@@ -3250,6 +3253,7 @@ impl serde::Serialize for CallRouting {
         if true {
             struct_ser.serialize_field("path", &self.path)?;
         }
+        struct_ser.serialize_field("destination", &self.destination)?;
         struct_ser.end()
     }
 }
@@ -3272,6 +3276,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
             "room_name",
             "roomName",
             "path",
+            "destination",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -3283,6 +3288,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
             RuleName,
             RoomName,
             Path,
+            Destination,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -3312,6 +3318,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                             "ruleName" | "rule_name" => Ok(GeneratedField::RuleName),
                             "roomName" | "room_name" => Ok(GeneratedField::RoomName),
                             "path" => Ok(GeneratedField::Path),
+                            "destination" => Ok(GeneratedField::Destination),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -3338,6 +3345,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                 let mut rule_name__ = None;
                 let mut room_name__ = None;
                 let mut path__ = None;
+                let mut destination__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Verdict => {
@@ -3382,6 +3390,12 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                             }
                             path__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Destination => {
+                            if destination__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("destination"));
+                            }
+                            destination__ = map_.next_value()?;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -3395,6 +3409,7 @@ impl<'de> serde::Deserialize<'de> for CallRouting {
                     rule_name: rule_name__.unwrap_or_default(),
                     room_name: room_name__.unwrap_or_default(),
                     path: path__.unwrap_or_default(),
+                    destination: destination__,
                 })
             }
         }
@@ -3959,6 +3974,12 @@ impl serde::Serialize for CallStatsGroup {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.CallStatsGroup", len)?;
         if true {
             struct_ser.serialize_field("key", &self.key)?;
@@ -3976,6 +3997,14 @@ impl serde::Serialize for CallStatsGroup {
         if true {
             struct_ser.serialize_field("application", &self.application)?;
         }
+        if true {
+            struct_ser.serialize_field("exits", &self.exits)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("ended_here", ToString::to_string(&self.ended_here).as_str())?;
+        }
         struct_ser.end()
     }
 }
@@ -3992,6 +4021,9 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
             "steps",
             "project",
             "application",
+            "exits",
+            "ended_here",
+            "endedHere",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -4002,6 +4034,8 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
             Steps,
             Project,
             Application,
+            Exits,
+            EndedHere,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -4030,6 +4064,8 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                             "steps" => Ok(GeneratedField::Steps),
                             "project" => Ok(GeneratedField::Project),
                             "application" => Ok(GeneratedField::Application),
+                            "exits" => Ok(GeneratedField::Exits),
+                            "endedHere" | "ended_here" => Ok(GeneratedField::EndedHere),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -4055,6 +4091,8 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                 let mut steps__ = None;
                 let mut project__ = None;
                 let mut application__ = None;
+                let mut exits__ = None;
+                let mut ended_here__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Key => {
@@ -4093,6 +4131,20 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                             }
                             application__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Exits => {
+                            if exits__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("exits"));
+                            }
+                            exits__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::EndedHere => {
+                            if ended_here__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endedHere"));
+                            }
+                            ended_here__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -4105,6 +4157,8 @@ impl<'de> serde::Deserialize<'de> for CallStatsGroup {
                     steps: steps__.unwrap_or_default(),
                     project: project__.unwrap_or_default(),
                     application: application__.unwrap_or_default(),
+                    exits: exits__.unwrap_or_default(),
+                    ended_here: ended_here__.unwrap_or_default(),
                 })
             }
         }
@@ -5419,6 +5473,9 @@ impl serde::Serialize for ChangeEvent {
                 change_event::Kind::HistoryCompacted(v) => {
                     struct_ser.serialize_field("history_compacted", v)?;
                 }
+                change_event::Kind::Guard(v) => {
+                    struct_ser.serialize_field("guard", v)?;
+                }
                 change_event::Kind::KeyCreated(v) => {
                     struct_ser.serialize_field("key_created", v)?;
                 }
@@ -5496,6 +5553,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             "project",
             "history_compacted",
             "historyCompacted",
+            "guard",
             "key_created",
             "keyCreated",
             "key_updated",
@@ -5536,6 +5594,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
             TokensRevoked,
             Project,
             HistoryCompacted,
+            Guard,
             KeyCreated,
             KeyUpdated,
             KeyRevoked,
@@ -5591,6 +5650,7 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                             "tokensRevoked" | "tokens_revoked" => Ok(GeneratedField::TokensRevoked),
                             "project" => Ok(GeneratedField::Project),
                             "historyCompacted" | "history_compacted" => Ok(GeneratedField::HistoryCompacted),
+                            "guard" => Ok(GeneratedField::Guard),
                             "keyCreated" | "key_created" => Ok(GeneratedField::KeyCreated),
                             "keyUpdated" | "key_updated" => Ok(GeneratedField::KeyUpdated),
                             "keyRevoked" | "key_revoked" => Ok(GeneratedField::KeyRevoked),
@@ -5817,6 +5877,13 @@ impl<'de> serde::Deserialize<'de> for ChangeEvent {
                                 return Err(serde::de::Error::duplicate_field("historyCompacted"));
                             }
                             kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::HistoryCompacted)
+;
+                        }
+                        GeneratedField::Guard => {
+                            if kind__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("guard"));
+                            }
+                            kind__ = map_.next_value::<::std::option::Option<_>>()?.map(change_event::Kind::Guard)
 ;
                         }
                         GeneratedField::KeyCreated => {
@@ -12607,6 +12674,9 @@ impl serde::Serialize for ExplainRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ExplainRequest", len)?;
         if true {
             struct_ser.serialize_field("from", &self.from)?;
@@ -12645,6 +12715,9 @@ impl serde::Serialize for ExplainRequest {
         if true {
             struct_ser.serialize_field("keys", &self.keys)?;
         }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
         struct_ser.end()
     }
 }
@@ -12670,6 +12743,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             "requestUri",
             "at",
             "keys",
+            "region",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -12687,6 +12761,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
             RequestUri,
             At,
             Keys,
+            Region,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -12722,6 +12797,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             "requestUri" | "request_uri" => Ok(GeneratedField::RequestUri),
                             "at" => Ok(GeneratedField::At),
                             "keys" => Ok(GeneratedField::Keys),
+                            "region" => Ok(GeneratedField::Region),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -12754,6 +12830,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                 let mut request_uri__ = None;
                 let mut at__ = None;
                 let mut keys__ = None;
+                let mut region__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -12838,6 +12915,12 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                             }
                             keys__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -12857,6 +12940,7 @@ impl<'de> serde::Deserialize<'de> for ExplainRequest {
                     request_uri: request_uri__.unwrap_or_default(),
                     at: at__,
                     keys: keys__.unwrap_or_default(),
+                    region: region__.unwrap_or_default(),
                 })
             }
         }
@@ -17199,6 +17283,354 @@ impl<'de> serde::Deserialize<'de> for GetVaultStatusResponse {
         deserializer.deserialize_struct("tandem.admin.v1.GetVaultStatusResponse", FIELDS, GeneratedVisitor)
     }
 }
+impl serde::Serialize for Guard {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.Guard", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("project", &self.project)?;
+        }
+        if true {
+            struct_ser.serialize_field("author", &self.author)?;
+        }
+        struct_ser.serialize_field("started_at", &self.started_at)?;
+        if true {
+            struct_ser.serialize_field("duration_seconds", &self.duration_seconds)?;
+        }
+        if true {
+            struct_ser.serialize_field("seconds_left", &self.seconds_left)?;
+        }
+        if true {
+            struct_ser.serialize_field("state", &self.state)?;
+        }
+        if true {
+            struct_ser.serialize_field("explanation", &self.explanation)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("end_revision", ToString::to_string(&self.end_revision).as_str())?;
+        }
+        struct_ser.serialize_field("ended_at", &self.ended_at)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("calls", ToString::to_string(&self.calls).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("failed_calls", ToString::to_string(&self.failed_calls).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("calls_before", ToString::to_string(&self.calls_before).as_str())?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("failed_calls_before", ToString::to_string(&self.failed_calls_before).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for Guard {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "revision",
+            "project",
+            "author",
+            "started_at",
+            "startedAt",
+            "duration_seconds",
+            "durationSeconds",
+            "seconds_left",
+            "secondsLeft",
+            "state",
+            "explanation",
+            "end_revision",
+            "endRevision",
+            "ended_at",
+            "endedAt",
+            "calls",
+            "failed_calls",
+            "failedCalls",
+            "calls_before",
+            "callsBefore",
+            "failed_calls_before",
+            "failedCallsBefore",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Revision,
+            Project,
+            Author,
+            StartedAt,
+            DurationSeconds,
+            SecondsLeft,
+            State,
+            Explanation,
+            EndRevision,
+            EndedAt,
+            Calls,
+            FailedCalls,
+            CallsBefore,
+            FailedCallsBefore,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "revision" => Ok(GeneratedField::Revision),
+                            "project" => Ok(GeneratedField::Project),
+                            "author" => Ok(GeneratedField::Author),
+                            "startedAt" | "started_at" => Ok(GeneratedField::StartedAt),
+                            "durationSeconds" | "duration_seconds" => Ok(GeneratedField::DurationSeconds),
+                            "secondsLeft" | "seconds_left" => Ok(GeneratedField::SecondsLeft),
+                            "state" => Ok(GeneratedField::State),
+                            "explanation" => Ok(GeneratedField::Explanation),
+                            "endRevision" | "end_revision" => Ok(GeneratedField::EndRevision),
+                            "endedAt" | "ended_at" => Ok(GeneratedField::EndedAt),
+                            "calls" => Ok(GeneratedField::Calls),
+                            "failedCalls" | "failed_calls" => Ok(GeneratedField::FailedCalls),
+                            "callsBefore" | "calls_before" => Ok(GeneratedField::CallsBefore),
+                            "failedCallsBefore" | "failed_calls_before" => Ok(GeneratedField::FailedCallsBefore),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = Guard;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.Guard")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<Guard, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut revision__ = None;
+                let mut project__ = None;
+                let mut author__ = None;
+                let mut started_at__ = None;
+                let mut duration_seconds__ = None;
+                let mut seconds_left__ = None;
+                let mut state__ = None;
+                let mut explanation__ = None;
+                let mut end_revision__ = None;
+                let mut ended_at__ = None;
+                let mut calls__ = None;
+                let mut failed_calls__ = None;
+                let mut calls_before__ = None;
+                let mut failed_calls_before__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Project => {
+                            if project__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("project"));
+                            }
+                            project__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Author => {
+                            if author__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("author"));
+                            }
+                            author__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::StartedAt => {
+                            if started_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("startedAt"));
+                            }
+                            started_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::DurationSeconds => {
+                            if duration_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("durationSeconds"));
+                            }
+                            duration_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::SecondsLeft => {
+                            if seconds_left__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("secondsLeft"));
+                            }
+                            seconds_left__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::State => {
+                            if state__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("state"));
+                            }
+                            state__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Explanation => {
+                            if explanation__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("explanation"));
+                            }
+                            explanation__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::EndRevision => {
+                            if end_revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endRevision"));
+                            }
+                            end_revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::EndedAt => {
+                            if ended_at__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("endedAt"));
+                            }
+                            ended_at__ = map_.next_value()?;
+                        }
+                        GeneratedField::Calls => {
+                            if calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("calls"));
+                            }
+                            calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::FailedCalls => {
+                            if failed_calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failedCalls"));
+                            }
+                            failed_calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::CallsBefore => {
+                            if calls_before__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("callsBefore"));
+                            }
+                            calls_before__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::FailedCallsBefore => {
+                            if failed_calls_before__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failedCallsBefore"));
+                            }
+                            failed_calls_before__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(Guard {
+                    revision: revision__.unwrap_or_default(),
+                    project: project__.unwrap_or_default(),
+                    author: author__.unwrap_or_default(),
+                    started_at: started_at__,
+                    duration_seconds: duration_seconds__.unwrap_or_default(),
+                    seconds_left: seconds_left__.unwrap_or_default(),
+                    state: state__.unwrap_or_default(),
+                    explanation: explanation__.unwrap_or_default(),
+                    end_revision: end_revision__.unwrap_or_default(),
+                    ended_at: ended_at__,
+                    calls: calls__.unwrap_or_default(),
+                    failed_calls: failed_calls__.unwrap_or_default(),
+                    calls_before: calls_before__.unwrap_or_default(),
+                    failed_calls_before: failed_calls_before__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.Guard", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for HangUpCallRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -20967,6 +21399,236 @@ impl<'de> serde::Deserialize<'de> for ListGatewaysResponse {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.ListGatewaysResponse", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListGuardsRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListGuardsRequest", len)?;
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("revision", ToString::to_string(&self.revision).as_str())?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListGuardsRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "revision",
+            "all_projects",
+            "allProjects",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Revision,
+            AllProjects,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "revision" => Ok(GeneratedField::Revision),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListGuardsRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListGuardsRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListGuardsRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut revision__ = None;
+                let mut all_projects__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Revision => {
+                            if revision__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("revision"));
+                            }
+                            revision__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListGuardsRequest {
+                    revision: revision__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListGuardsRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for ListGuardsResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListGuardsResponse", len)?;
+        if true {
+            struct_ser.serialize_field("guards", &self.guards)?;
+        }
+        if true {
+            struct_ser.serialize_field("needs_upgrade", &self.needs_upgrade)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for ListGuardsResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "guards",
+            "needs_upgrade",
+            "needsUpgrade",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Guards,
+            NeedsUpgrade,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "guards" => Ok(GeneratedField::Guards),
+                            "needsUpgrade" | "needs_upgrade" => Ok(GeneratedField::NeedsUpgrade),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = ListGuardsResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.ListGuardsResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<ListGuardsResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut guards__ = None;
+                let mut needs_upgrade__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Guards => {
+                            if guards__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("guards"));
+                            }
+                            guards__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NeedsUpgrade => {
+                            if needs_upgrade__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("needsUpgrade"));
+                            }
+                            needs_upgrade__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(ListGuardsResponse {
+                    guards: guards__.unwrap_or_default(),
+                    needs_upgrade: needs_upgrade__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.ListGuardsResponse", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for ListHistoryRequest {
@@ -28072,6 +28734,9 @@ impl serde::Serialize for PolicyTestCall {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.PolicyTestCall", len)?;
         if true {
             struct_ser.serialize_field("from", &self.from)?;
@@ -28095,6 +28760,9 @@ impl serde::Serialize for PolicyTestCall {
         if true {
             struct_ser.serialize_field("keys", &self.keys)?;
         }
+        if true {
+            struct_ser.serialize_field("region", &self.region)?;
+        }
         struct_ser.end()
     }
 }
@@ -28113,6 +28781,7 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
             "private",
             "at",
             "keys",
+            "region",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -28125,6 +28794,7 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
             Private,
             At,
             Keys,
+            Region,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -28155,6 +28825,7 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                             "private" => Ok(GeneratedField::Private),
                             "at" => Ok(GeneratedField::At),
                             "keys" => Ok(GeneratedField::Keys),
+                            "region" => Ok(GeneratedField::Region),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -28182,6 +28853,7 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                 let mut private__ = None;
                 let mut at__ = None;
                 let mut keys__ = None;
+                let mut region__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::From => {
@@ -28232,6 +28904,12 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                             }
                             keys__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Region => {
+                            if region__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("region"));
+                            }
+                            region__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -28246,6 +28924,7 @@ impl<'de> serde::Deserialize<'de> for PolicyTestCall {
                     private: private__.unwrap_or_default(),
                     at: at__,
                     keys: keys__.unwrap_or_default(),
+                    region: region__.unwrap_or_default(),
                 })
             }
         }
@@ -33294,6 +33973,158 @@ impl<'de> serde::Deserialize<'de> for RuleDestination {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.RuleDestination", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for RuleExitStats {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.RuleExitStats", len)?;
+        if true {
+            struct_ser.serialize_field("exit", &self.exit)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_rule_id", &self.next_rule_id)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_rule_name", &self.next_rule_name)?;
+        }
+        if true {
+            #[allow(clippy::needless_borrow)]
+            #[allow(clippy::needless_borrows_for_generic_args)]
+            struct_ser.serialize_field("calls", ToString::to_string(&self.calls).as_str())?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for RuleExitStats {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "exit",
+            "next_rule_id",
+            "nextRuleId",
+            "next_rule_name",
+            "nextRuleName",
+            "calls",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Exit,
+            NextRuleId,
+            NextRuleName,
+            Calls,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "exit" => Ok(GeneratedField::Exit),
+                            "nextRuleId" | "next_rule_id" => Ok(GeneratedField::NextRuleId),
+                            "nextRuleName" | "next_rule_name" => Ok(GeneratedField::NextRuleName),
+                            "calls" => Ok(GeneratedField::Calls),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = RuleExitStats;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.RuleExitStats")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<RuleExitStats, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut exit__ = None;
+                let mut next_rule_id__ = None;
+                let mut next_rule_name__ = None;
+                let mut calls__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Exit => {
+                            if exit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("exit"));
+                            }
+                            exit__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextRuleId => {
+                            if next_rule_id__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextRuleId"));
+                            }
+                            next_rule_id__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextRuleName => {
+                            if next_rule_name__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextRuleName"));
+                            }
+                            next_rule_name__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Calls => {
+                            if calls__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("calls"));
+                            }
+                            calls__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(RuleExitStats {
+                    exit: exit__.unwrap_or_default(),
+                    next_rule_id: next_rule_id__.unwrap_or_default(),
+                    next_rule_name: next_rule_name__.unwrap_or_default(),
+                    calls: calls__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.RuleExitStats", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for RuleHop {

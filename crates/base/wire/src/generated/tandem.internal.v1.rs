@@ -3028,6 +3028,17 @@ pub struct StoredDetails {
     pub clock_offset_ms: i64,
     #[prost(message, repeated, tag = "180")]
     pub path: ::prost::alloc::vec::Vec<StoredHop>,
+    #[prost(message, repeated, tag = "181")]
+    pub rule_failures: ::prost::alloc::vec::Vec<StoredRuleFailure>,
+}
+/// The first notice that has failed a call at one step of its path.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredRuleFailure {
+    /// The number of hops that the call had made by then.
+    #[prost(uint32, tag = "1")]
+    pub hops: u32,
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
 }
 /// A step from a rule to a target, as in RuleHop of the admin API.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5882,7 +5893,7 @@ pub struct NumberedAnswer {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallRequest {
-    /// The service, such as "livekit.SIP".
+    /// The service, such as "livekit.SIP". "guarded:" precedes it if the request asks for a guard.
     #[prost(string, tag = "1")]
     pub service: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -5969,6 +5980,9 @@ pub struct Answer {
     pub revision: ::core::option::Option<u64>,
     #[prost(string, repeated, tag = "3")]
     pub warnings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The revision whose guard the request has started.
+    #[prost(uint64, optional, tag = "4")]
+    pub guard: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Error {

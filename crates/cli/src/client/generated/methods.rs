@@ -108,6 +108,7 @@ pub(crate) const LIST_HISTORY: Method<wire::admin::ListHistoryRequest, wire::adm
 pub(crate) const GET_OBJECTS: Method<wire::admin::GetObjectsRequest, wire::admin::GetObjectsResponse> = Method::new("tandem.admin.v1.Admin", "GetObjects");
 pub(crate) const DIFF: Method<wire::admin::DiffRequest, wire::admin::DiffResponse> = Method::new("tandem.admin.v1.Admin", "Diff");
 pub(crate) const ROLLBACK: Method<wire::admin::RollbackRequest, wire::admin::RollbackResponse> = Method::new("tandem.admin.v1.Admin", "Rollback");
+pub(crate) const LIST_GUARDS: Method<wire::admin::ListGuardsRequest, wire::admin::ListGuardsResponse> = Method::new("tandem.admin.v1.Admin", "ListGuards");
 pub(crate) const COMPACT_HISTORY: Method<wire::admin::CompactHistoryRequest, wire::admin::CompactHistoryResponse> = Method::new("tandem.admin.v1.Admin", "CompactHistory");
 pub(crate) const GET_HEALTH: Method<wire::admin::GetHealthRequest, wire::admin::GetHealthResponse> = Method::new("tandem.admin.v1.Admin", "GetHealth");
 pub(crate) const DIAGNOSE: Method<wire::admin::DiagnoseRequest, wire::admin::DiagnoseResponse> = Method::new("tandem.admin.v1.Admin", "Diagnose");

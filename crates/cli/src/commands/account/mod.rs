@@ -16,8 +16,9 @@ use tandem_wire::livekit::Pagination;
 
 use self::options::{AccountOptions, generate_password};
 use crate::CliError;
-use crate::args::{Common, WriteArgs};
+use crate::args::Common;
 use crate::client::{Client, Method, Received, field, methods, set_field};
+use crate::guard::RoutingArgs;
 use crate::input::{Fields, to_list_update};
 use crate::output::created::created;
 use crate::output::table::{Cell, Column, record};
@@ -91,7 +92,7 @@ pub enum AccountCommand {
         #[command(flatten)]
         options: Box<AccountOptions>,
         #[command(flatten)]
-        write: WriteArgs,
+        write: RoutingArgs,
     },
     /// List all, or a selection
     #[command(alias = "ls")]
@@ -117,7 +118,7 @@ pub enum AccountCommand {
         #[arg(value_name = "ACCOUNT", required = true)]
         accounts: Vec<String>,
         #[command(flatten)]
-        write: WriteArgs,
+        write: RoutingArgs,
     },
     /// Show which accounts are registered, ringing or busy
     #[command(alias = "status")]
@@ -162,7 +163,7 @@ pub struct UpdateArgs {
     #[command(flatten)]
     options: AccountOptions,
     #[command(flatten)]
-    write: WriteArgs,
+    write: RoutingArgs,
 }
 
 /// Options that select accounts.
@@ -253,7 +254,7 @@ pub(crate) fn run(command: &AccountCommand, out: &mut dyn Write) -> Result<(), C
     }
 }
 
-fn create(mut fields: Fields, write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
+fn create(mut fields: Fields, write: &RoutingArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let generated = (!fields.contains_key("password")).then(|| generate_password(&mut fields));
     let request = json!({ "account": fields });
     save(
@@ -289,21 +290,23 @@ fn save<Req>(
     method: &Method<Req, SipAccountInfo>,
     request: &Value,
     generated: Option<String>,
-    write: &WriteArgs,
+    write: &RoutingArgs,
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
     let client = write.client()?;
-    let mut account = client.call_with_json(method, request)?;
-    // Responses hide the password, so the generated one is filled in here.
-    if let Some(password) = generated {
-        set_field!(account.password, Received::local(password));
-    }
-    show(&write.common.output, account.json(), out, |object| {
-        if method.path() == methods::CREATE_SIP_ACCOUNT.path() {
-            created(object, "sip_account_id") + &settings(&client, &account)
-        } else {
-            describe(&client, &account)
+    write.change(out, |writer, out| {
+        let mut account = writer.call_with_json(method, request)?;
+        // Responses hide the password, so the generated one is filled in here.
+        if let Some(password) = generated {
+            set_field!(account.password, Received::local(password));
         }
+        show(&write.common.output, account.json(), out, |object| {
+            if method.path() == methods::CREATE_SIP_ACCOUNT.path() {
+                created(object, "sip_account_id") + &settings(&client, &account)
+            } else {
+                describe(&client, &account)
+            }
+        })
     })
 }
 
@@ -319,15 +322,16 @@ fn get(name: &str, view: &View, out: &mut dyn Write) -> Result<(), CliError> {
     view.show_with(fetch, out, |_, account| describe(&client, account))
 }
 
-fn delete(names: &[String], write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let client = write.client()?;
-    names.iter().try_for_each(|name| {
-        let request = DeleteSipAccountRequest {
-            sip_account_id: name.clone(),
-        };
-        let account = client.call(&methods::DELETE_SIP_ACCOUNT, &request)?;
-        show_item(&write.common.output, account.json(), out, |_| {
-            format!("deleted {name}\n")
+fn delete(names: &[String], write: &RoutingArgs, out: &mut dyn Write) -> Result<(), CliError> {
+    write.change(out, |client, out| {
+        names.iter().try_for_each(|name| {
+            let request = DeleteSipAccountRequest {
+                sip_account_id: name.clone(),
+            };
+            let account = client.call(&methods::DELETE_SIP_ACCOUNT, &request)?;
+            show_item(&write.common.output, account.json(), out, |_| {
+                format!("deleted {name}\n")
+            })
         })
     })
 }

@@ -10,6 +10,7 @@ use super::selector::{Selection, Selector};
 use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
+use crate::guard::GuardArgs;
 use crate::output::{plan, show};
 use crate::progress::Progress;
 
@@ -37,6 +38,8 @@ pub struct RollbackArgs {
     #[arg(short = 'm', long, value_name = "TEXT")]
     comment: Option<String>,
     #[command(flatten)]
+    guard: GuardArgs,
+    #[command(flatten)]
     common: Common,
 }
 
@@ -59,7 +62,18 @@ pub(crate) fn run(args: &RollbackArgs, out: &mut dyn Write) -> Result<(), CliErr
     if let Some(expected) = args.expect {
         client = client.with_header("tandem-expected-revision", expected.to_string());
     }
-    let answer = Progress::during("rolling back", || client.call(&methods::ROLLBACK, &request))?;
+    args.guard.change(client, &args.common, out, |client, out| {
+        roll_back(args, client, &request, out)
+    })
+}
+
+fn roll_back(
+    args: &RollbackArgs,
+    client: &Client,
+    request: &RollbackRequest,
+    out: &mut dyn Write,
+) -> Result<(), CliError> {
+    let answer = Progress::during("rolling back", || client.call(&methods::ROLLBACK, request))?;
     let revision = answer.revision;
     let is_pending = args.dry_run && !answer.changes.is_empty();
     let outcome = if is_pending {

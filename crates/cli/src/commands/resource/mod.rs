@@ -16,6 +16,7 @@ use super::history::get::object_at;
 use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::Client;
+use crate::guard::RoutingArgs;
 use crate::input::into_fields;
 use crate::names::{NameOrId, Named, has_reference, identify_fields};
 use crate::output::created::created;
@@ -53,7 +54,7 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
         #[command(flatten)]
         options: Box<Options>,
         #[command(flatten)]
-        write: WriteArgs,
+        write: RoutingArgs,
     },
     /// List all, or a selection
     #[command(alias = "ls")]
@@ -85,7 +86,7 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
         #[command(flatten)]
         options: Box<Options>,
         #[command(flatten)]
-        write: WriteArgs,
+        write: RoutingArgs,
     },
     /// Delete one or several
     Delete {
@@ -93,7 +94,7 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
         #[arg(value_name = "NAME|ID", required = true)]
         ids: Vec<NameOrId>,
         #[command(flatten)]
-        write: WriteArgs,
+        write: RoutingArgs,
     },
 }
 
@@ -172,13 +173,15 @@ impl Resource {
             ResourceCommand::Delete { ids, write } => return self.delete(&ids, &write, out),
         };
         self.identify_trunks(&mut request, &write)?;
-        let object = write.client()?.call_untyped(&self.method(verb), &request)?;
-        show(&write.common.output, &object, out, |object| {
-            let fields = match verb {
-                "Create" => created(object, self.id_key),
-                _ => record(object),
-            };
-            fields + &Options::appendix(&write.common.connection, object).unwrap_or_default()
+        write.change(out, |client, out| {
+            let object = client.call_untyped(&self.method(verb), &request)?;
+            show(&write.common.output, &object, out, |object| {
+                let fields = match verb {
+                    "Create" => created(object, self.id_key),
+                    _ => record(object),
+                };
+                fields + &Options::appendix(&write.common.connection, object).unwrap_or_default()
+            })
         })
     }
 
@@ -239,16 +242,18 @@ impl Resource {
     fn delete(
         &self,
         ids: &[NameOrId],
-        write: &WriteArgs,
+        write: &RoutingArgs,
         out: &mut dyn Write,
     ) -> Result<(), CliError> {
-        let client = write.client()?;
         // All names are looked up first, so that an ambiguous one deletes nothing.
         let ids = self.named.ids(&write.common.connection, ids)?;
-        ids.iter().try_for_each(|id| {
-            let object = client.call_untyped(self.delete_method, &json!({ self.id_key: id }))?;
-            show_item(&write.common.output, &object, out, |_| {
-                format!("deleted {id}\n")
+        write.change(out, |client, out| {
+            ids.iter().try_for_each(|id| {
+                let object =
+                    client.call_untyped(self.delete_method, &json!({ self.id_key: id }))?;
+                show_item(&write.common.output, &object, out, |_| {
+                    format!("deleted {id}\n")
+                })
             })
         })
     }

@@ -15,8 +15,8 @@ use self::options::{RouteSetOptions, TargetOption};
 use self::tables::{SETS, SETS_WIDE, describe, describe_choices};
 use super::region::ATTEMPTS;
 use crate::CliError;
-use crate::args::WriteArgs;
 use crate::client::methods;
+use crate::guard::RoutingArgs;
 use crate::names::{NameOrId, Named};
 use crate::output::created::created;
 use crate::output::table::rows;
@@ -33,7 +33,7 @@ pub enum RouteSetCommand {
         #[command(flatten)]
         options: RouteSetOptions,
         #[command(flatten)]
-        write: WriteArgs,
+        write: RoutingArgs,
     },
     /// List all
     #[command(alias = "ls")]
@@ -54,7 +54,7 @@ pub enum RouteSetCommand {
         #[arg(value_name = "SET", required = true)]
         sets: Vec<NameOrId>,
         #[command(flatten)]
-        write: WriteArgs,
+        write: RoutingArgs,
     },
     /// Show the trunks that a call to a number would try, without placing it
     Explain {
@@ -82,7 +82,7 @@ pub struct UpdateArgs {
     #[command(flatten)]
     options: RouteSetOptions,
     #[command(flatten)]
-    write: WriteArgs,
+    write: RoutingArgs,
 }
 
 pub(crate) fn run(command: &RouteSetCommand, out: &mut dyn Write) -> Result<(), CliError> {
@@ -108,7 +108,7 @@ pub(crate) fn run(command: &RouteSetCommand, out: &mut dyn Write) -> Result<(), 
 fn create(
     name: &str,
     options: &RouteSetOptions,
-    write: &WriteArgs,
+    write: &RoutingArgs,
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
     let mut set = RouteSet {
@@ -119,9 +119,11 @@ fn create(
     let request = CreateRouteSetRequest {
         route_set: Some(set),
     };
-    let set = write.client()?.call(&methods::CREATE_ROUTE_SET, &request)?;
-    show(&write.common.output, set.json(), out, |set| {
-        created(set, "id")
+    write.change(out, |client, out| {
+        let set = client.call(&methods::CREATE_ROUTE_SET, &request)?;
+        show(&write.common.output, set.json(), out, |set| {
+            created(set, "id")
+        })
     })
 }
 
@@ -152,21 +154,24 @@ fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
         route_set_id: request.route_set_id,
         replace: Some(set),
     };
-    let set = client.call(&methods::UPDATE_ROUTE_SET, &request)?;
-    show(&args.write.common.output, set.json(), out, |_| {
-        describe(&set)
+    args.write.change(out, |client, out| {
+        let set = client.call(&methods::UPDATE_ROUTE_SET, &request)?;
+        show(&args.write.common.output, set.json(), out, |_| {
+            describe(&set)
+        })
     })
 }
 
-fn delete(names: &[NameOrId], write: &WriteArgs, out: &mut dyn Write) -> Result<(), CliError> {
-    let client = write.client()?;
+fn delete(names: &[NameOrId], write: &RoutingArgs, out: &mut dyn Write) -> Result<(), CliError> {
     // All names are looked up first, so that a wrong one deletes nothing.
     let ids = Named::ROUTE_SET.ids(&write.common.connection, names)?;
-    ids.into_iter().try_for_each(|route_set_id| {
-        let request = DeleteRouteSetRequest { route_set_id };
-        let set = client.call(&methods::DELETE_ROUTE_SET, &request)?;
-        show_item(&write.common.output, set.json(), out, |_| {
-            format!("deleted {}\n", request.route_set_id)
+    write.change(out, |client, out| {
+        ids.into_iter().try_for_each(|route_set_id| {
+            let request = DeleteRouteSetRequest { route_set_id };
+            let set = client.call(&methods::DELETE_ROUTE_SET, &request)?;
+            show_item(&write.common.output, set.json(), out, |_| {
+                format!("deleted {}\n", request.route_set_id)
+            })
         })
     })
 }

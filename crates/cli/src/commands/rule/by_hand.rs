@@ -9,8 +9,8 @@ use tandem_model::attribute;
 use super::RULE;
 use super::options::RuleOptions;
 use crate::CliError;
-use crate::args::WriteArgs;
 use crate::commands::resource::FieldOptions as _;
+use crate::guard::RoutingArgs;
 use crate::names::NameOrId;
 use crate::output::show;
 
@@ -21,7 +21,7 @@ pub struct RuleArgs {
     #[arg(value_name = "NAME|ID")]
     id: NameOrId,
     #[command(flatten)]
-    write: WriteArgs,
+    write: RoutingArgs,
 }
 
 /// Arguments of `rule open`.
@@ -71,17 +71,17 @@ fn has_attribute(rule: &Value, name: &str) -> bool {
 fn set_override(
     rule: &Value,
     state: &str,
-    write: &WriteArgs,
+    write: &RoutingArgs,
     out: &mut dyn Write,
 ) -> Result<(), CliError> {
     let request = json!({
         RULE.id_key: rule[RULE.id_key],
         "update": {"attributes": {attribute::HOURS_OVERRIDE: state}},
     });
-    let rule = write
-        .client()?
-        .call_untyped(&RULE.method("Update"), &request)?;
-    show(&write.common.output, &rule, out, |rule| {
-        RuleOptions::appendix(&write.common.connection, rule).unwrap_or_default()
+    write.change(out, |client, out| {
+        let rule = client.call_untyped(&RULE.method("Update"), &request)?;
+        show(&write.common.output, &rule, out, |rule| {
+            RuleOptions::appendix(&write.common.connection, rule).unwrap_or_default()
+        })
     })
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use tandem_model::{Project, ProjectId, Revision, Timestamp, TrunkId};
+use tandem_model::{Project, ProjectId, ProjectState, Revision, Timestamp, TrunkId};
 
 use super::ProjectCatalog;
 use super::projects::Projects;
@@ -12,7 +12,10 @@ use crate::lent::LentCarriers;
 use crate::log_usage::LogUsage;
 use crate::trust::TrustState;
 use crate::vault::Rotations;
-use crate::{ApiKeys, Compaction, Cut, Envelope, Event, ObjectId, ProjectEvent, TokenRevocations};
+use crate::{
+    ApiKeys, Compaction, Cut, Envelope, Event, GuardEvent, Guards, ObjectId, ProjectEvent,
+    TokenRevocations,
+};
 
 /// All settings of the cluster at one revision. Cloning it is cheap.
 #[derive(Clone, Default, Debug)]
@@ -25,6 +28,7 @@ pub struct ClusterCatalog {
     trust: TrustState,
     api_keys: ApiKeys,
     token_revocations: TokenRevocations,
+    guards: Guards,
     rotations: Rotations,
     log_usage: LogUsage,
     delta_chains: DeltaChains,
@@ -216,6 +220,12 @@ impl ClusterCatalog {
         &self.token_revocations
     }
 
+    /// The guards of all projects.
+    #[must_use]
+    pub fn guards(&self) -> &Guards {
+        &self.guards
+    }
+
     /// The bytes that the projects have added to the log.
     #[must_use]
     pub fn log_usage(&self) -> &LogUsage {
@@ -246,7 +256,7 @@ impl ClusterCatalog {
     }
 
     /// Clears the names and settings of the projects, API keys and join tokens that had ended by this time. Their ids stay,
-    /// because call records and nodes refer to them.
+    /// because call records and nodes refer to them. Ended guards go too, because they name their authors.
     ///
     /// A compaction does this with its [`Compaction::revision_time`]. The journal must do the same to the catalog with which
     /// it then begins.
@@ -254,6 +264,8 @@ impl ClusterCatalog {
         self.projects.forget_closed(until);
         self.api_keys.forget_revoked(until);
         self.joining.forget_spent_tokens(until);
+        self.guards
+            .forget(|guard| guard.conclusion.as_ref().is_some_and(|end| end.at <= until));
     }
 
     /// Applies a recorded envelope. Only the log's state machine calls this.
@@ -281,6 +293,7 @@ impl ClusterCatalog {
         } else {
             0
         };
+        self.guards.apply(self.revision(), envelope);
         if !envelope.is_bookkeeping() {
             self.note_change_of(project, self.revision());
         }
@@ -306,6 +319,16 @@ impl ClusterCatalog {
                 self.projects.fold(event);
                 if let ProjectEvent::Set(project) = event {
                     self.lend_carriers(project);
+                    // A closed project records nothing, so its guards could never end.
+                    if project.spec.state == ProjectState::Closed {
+                        self.guards.forget(|guard| guard.project == project.id);
+                    }
+                }
+            }
+            // The other events of guards need their envelope.
+            Event::Guard(event) => {
+                if let GuardEvent::Restored(guard) = &**event {
+                    self.guards.restore(Arc::clone(guard));
                 }
             }
             Event::InProject(other, event) => self.fold_in(*other, event),

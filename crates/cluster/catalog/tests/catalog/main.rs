@@ -2,6 +2,7 @@
 
 mod api_keys;
 mod conflicts;
+mod guards;
 mod joining;
 mod lending;
 mod lookups;

@@ -85,6 +85,7 @@ fn local_event(kind: event::Kind) -> Parsed<Event> {
         Kind::TokensRevoked(event) => Event::TokensRevoked(super::revocations::from_wire(event)),
         Kind::Project(event) => Event::Project(super::projects::decode(event)?),
         Kind::HistoryCompacted(event) => Event::HistoryCompacted(super::compaction::decode(event)?),
+        Kind::Guard(event) => Event::Guard(super::guards::decode(event)?),
         Kind::Delta(_) => return Err(super::DecodeError::WrongFormerVersion),
         Kind::Audited(entry) => Event::Audited(super::audit::from_wire(entry)?),
         Kind::Vault(event) => Event::Vault(super::vault::from_wire(event)?),

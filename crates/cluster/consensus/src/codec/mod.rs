@@ -6,6 +6,7 @@ mod compaction;
 mod delta;
 mod fields;
 mod from_wire;
+mod guards;
 mod joining;
 mod objects;
 mod outline;

@@ -71,6 +71,7 @@ pub(super) fn event(event: &Event) -> wire::Event {
         Event::TokensRevoked(event) => Kind::TokensRevoked(super::revocations::to_wire(event)),
         Event::Project(event) => Kind::Project(super::projects::encode(event)),
         Event::HistoryCompacted(event) => Kind::HistoryCompacted(super::compaction::encode(event)),
+        Event::Guard(event) => Kind::Guard(super::guards::encode(event)),
         Event::Audited(entry) => Kind::Audited(super::audit::to_wire(entry)),
         Event::ApiKey(event) => Kind::ApiKey(super::api_keys::encode(event)),
         Event::WebhookKeySet(key) => Kind::WebhookKeySet(webhook_key(key)),

@@ -311,6 +311,8 @@ pub struct PolicyTest {
     pub keys: ::prost::alloc::string::String,
     #[prost(string, tag = "15")]
     pub target: ::prost::alloc::string::String,
+    #[prost(string, tag = "16")]
+    pub region: ::prost::alloc::string::String,
 }
 /// A URL with its tokens.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -510,6 +512,122 @@ pub mod edited_value {
         Message(super::MessageEdit),
         #[prost(message, tag = "3")]
         Text(super::ListEdit),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GuardEvent {
+    #[prost(oneof = "guard_event::Kind", tags = "1, 2, 3")]
+    pub kind: ::core::option::Option<guard_event::Kind>,
+}
+/// Nested message and enum types in `GuardEvent`.
+pub mod guard_event {
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        /// Guards the other events of its envelope, for that envelope's actor.
+        #[prost(message, tag = "1")]
+        Started(super::GuardTerms),
+        #[prost(message, tag = "2")]
+        Ended(super::GuardEnd),
+        /// Only in snapshots.
+        #[prost(message, tag = "3")]
+        Restored(super::Guard),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GuardTerms {
+    #[prost(uint64, tag = "1")]
+    pub duration_millis: u64,
+    /// The role with which the author has made the change.
+    #[prost(string, tag = "2")]
+    pub role: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GuardEnd {
+    /// The guarded revision.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    #[prost(message, optional, tag = "2")]
+    pub verdict: ::core::option::Option<GuardVerdict>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GuardVerdict {
+    #[prost(enumeration = "GuardOutcome", tag = "1")]
+    pub outcome: i32,
+    /// The affected calls since the change, and in the time before it.
+    #[prost(uint64, tag = "2")]
+    pub calls: u64,
+    #[prost(uint64, tag = "3")]
+    pub failed_calls: u64,
+    #[prost(uint64, tag = "4")]
+    pub calls_before: u64,
+    #[prost(uint64, tag = "5")]
+    pub failed_calls_before: u64,
+    #[prost(string, tag = "6")]
+    pub explanation: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Guard {
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    /// Empty for the default project.
+    #[prost(string, tag = "2")]
+    pub project: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub author: ::prost::alloc::string::String,
+    #[prost(fixed64, tag = "4")]
+    pub started_at_unix_nanos: u64,
+    #[prost(message, optional, tag = "5")]
+    pub terms: ::core::option::Option<GuardTerms>,
+    /// Absent while the guard runs.
+    #[prost(message, optional, tag = "6")]
+    pub conclusion: ::core::option::Option<GuardConclusion>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GuardConclusion {
+    /// The revision that has recorded the verdict.
+    #[prost(uint64, tag = "1")]
+    pub revision: u64,
+    #[prost(fixed64, tag = "2")]
+    pub at_unix_nanos: u64,
+    #[prost(message, optional, tag = "3")]
+    pub verdict: ::core::option::Option<GuardVerdict>,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum GuardOutcome {
+    Unspecified = 0,
+    Passed = 1,
+    Undone = 2,
+    Inconclusive = 3,
+    Superseded = 4,
+    Blocked = 5,
+}
+impl GuardOutcome {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "GUARD_OUTCOME_UNSPECIFIED",
+            Self::Passed => "GUARD_OUTCOME_PASSED",
+            Self::Undone => "GUARD_OUTCOME_UNDONE",
+            Self::Inconclusive => "GUARD_OUTCOME_INCONCLUSIVE",
+            Self::Superseded => "GUARD_OUTCOME_SUPERSEDED",
+            Self::Blocked => "GUARD_OUTCOME_BLOCKED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "GUARD_OUTCOME_UNSPECIFIED" => Some(Self::Unspecified),
+            "GUARD_OUTCOME_PASSED" => Some(Self::Passed),
+            "GUARD_OUTCOME_UNDONE" => Some(Self::Undone),
+            "GUARD_OUTCOME_INCONCLUSIVE" => Some(Self::Inconclusive),
+            "GUARD_OUTCOME_SUPERSEDED" => Some(Self::Superseded),
+            "GUARD_OUTCOME_BLOCKED" => Some(Self::Blocked),
+            _ => None,
+        }
     }
 }
 /// A change that only the operator makes.
@@ -826,7 +944,7 @@ pub struct Event {
     pub in_project: ::prost::alloc::string::String,
     #[prost(
         oneof = "event::Kind",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170, 171, 180"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 140, 12, 13, 14, 15, 130, 16, 17, 18, 19, 90, 91, 92, 150, 110, 100, 160, 170, 171, 172, 180"
     )]
     pub kind: ::core::option::Option<event::Kind>,
 }
@@ -895,6 +1013,8 @@ pub mod event {
         Project(super::ProjectEvent),
         #[prost(message, tag = "171")]
         HistoryCompacted(super::HistoryCompacted),
+        #[prost(message, tag = "172")]
+        Guard(super::GuardEvent),
         #[prost(message, tag = "180")]
         Delta(super::Delta),
     }

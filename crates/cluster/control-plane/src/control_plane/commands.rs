@@ -6,7 +6,9 @@ mod unchanged;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use tandem_catalog::{Actor, ClusterCatalog, Command, Envelope, Facts, ProjectCatalog, Refusal};
+use tandem_catalog::{
+    Actor, ClusterCatalog, Command, Envelope, Facts, GuardEvent, ProjectCatalog, Refusal,
+};
 use tandem_consensus::{NotApplied, Recorded, SubmitError, Unknown};
 use tandem_model::{EventId, ProjectId, Revision};
 use tandem_tasks::lock;
@@ -31,6 +33,8 @@ pub struct Request {
     /// The idempotency key. A repeated request with the same id is not recorded again and gets the first receipt.
     /// Without an id, each request is recorded.
     pub event_id: Option<EventId>,
+    /// The start of a guard for the command, or the end of one. Both are recorded, or neither.
+    pub guard: Option<GuardEvent>,
 }
 
 /// Confirms that a command is durable, and that this node routes calls by it.
@@ -80,6 +84,7 @@ impl ControlPlane {
             comment: "".into(),
             expected_revision: None,
             event_id: None,
+            guard: None,
         };
         self.request(request).await
     }
@@ -135,6 +140,7 @@ impl ControlPlane {
         let command = Arc::new(request.command);
         let project = request.actor.project;
         let expected_revision = request.expected_revision;
+        let needs_guard = request.guard.is_some();
         let decide = {
             let command = Arc::clone(&command);
             let event_id = event_id.clone();
@@ -159,10 +165,13 @@ impl ControlPlane {
                     };
                     return decide_sealed(&vault, catalog, &Command::All(Vec::new()), facts);
                 }
-                let envelope = decide_sealed(&vault, catalog, &command, facts)?;
+                let mut envelope = decide_sealed(&vault, catalog, &command, facts)?;
                 // Inside the decision, so that two changes that pass alone cannot break a test together.
                 let recent = Arc::clone(&view.routing());
                 required_tests::check(&recent, catalog, &envelope)?;
+                if let Some(event) = &request.guard {
+                    catalog.guards().add_to(&mut envelope, event)?;
+                }
                 Ok(envelope)
             }
         };
@@ -204,7 +213,8 @@ impl ControlPlane {
         // The log skips `decide` if it knows the event id, and returns the earlier envelope. That envelope may belong
         // to another command with the same id.
         let is_repeat = !submission.is_decided.load(Ordering::Relaxed);
-        if is_repeat && !self.may_have_led_to(&command, &recorded.envelope) {
+        let lacks_guard = needs_guard && recorded.envelope.guard_event().is_none();
+        if is_repeat && (lacks_guard || !self.may_have_led_to(&command, &recorded.envelope)) {
             return Err(ExecuteError::NameTaken(recorded.revision));
         }
         Ok(Receipt {

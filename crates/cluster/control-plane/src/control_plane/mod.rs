@@ -3,6 +3,7 @@
 mod api_keys;
 mod cluster;
 mod commands;
+mod guards;
 mod history;
 mod trust;
 mod voters;

@@ -93,6 +93,7 @@ async fn outdated_revision_is_refused() {
         command: create(number),
         comment: "upon nothing".into(),
         expected_revision: Some(Revision::ZERO),
+        guard: None,
         event_id: None,
     };
     let first = plane.request(request("first", "+15550101")).await;
@@ -138,6 +139,7 @@ async fn repeated_replacement_is_idempotent() {
         command: Command::ReplaceInboundTrunk(trunk.id.clone(), Box::new(spec(name))),
         comment: "".into(),
         expected_revision: None,
+        guard: None,
         event_id: Some(once::event_id(&["replacement"])),
     };
     for _ in 0..2 {

@@ -132,6 +132,7 @@ async fn repeat_is_recognised_after_a_rotation() {
         command: rule(plane.vault()),
         comment: "".into(),
         expected_revision: None,
+        guard: None,
         event_id: Some(once::event_id(&["once"])),
     };
     let first = plane.request(request()).await.expect("recorded");

@@ -65,6 +65,7 @@ export interface AdminResponses {
   GetObjects: GetObjectsResponse;
   Diff: DiffResponse;
   Rollback: RollbackResponse;
+  ListGuards: ListGuardsResponse;
   CompactHistory: CompactHistoryResponse;
   GetHealth: GetHealthResponse;
   Diagnose: DiagnoseResponse;
@@ -279,6 +280,7 @@ export interface CallRouting {
   rule_name: string;
   room_name: string;
   path: Array<RuleHop>;
+  destination?: RuleDestination | null;
 }
 
 export interface CallStats {
@@ -313,6 +315,8 @@ export interface CallStatsGroup {
   steps: Array<CallStatsStep>;
   project: string;
   application: string;
+  exits: Array<RuleExitStats>;
+  ended_here: Int64;
 }
 
 export interface CallStatsStep {
@@ -748,6 +752,23 @@ export interface GetVaultStatusResponse {
   secrets?: SecretCounts | null;
 }
 
+export interface Guard {
+  revision: Int64;
+  project: string;
+  author: string;
+  started_at?: string | null;
+  duration_seconds: number;
+  seconds_left: number;
+  state: string;
+  explanation: string;
+  end_revision: Int64;
+  ended_at?: string | null;
+  calls: Int64;
+  failed_calls: Int64;
+  calls_before: Int64;
+  failed_calls_before: Int64;
+}
+
 export interface HangUpCallResponse {
   was_live: boolean;
 }
@@ -917,6 +938,11 @@ export interface ListEgressResponse {
 export interface ListGatewaysResponse {
   gateways: Array<Gateway>;
   away_node_ids: Array<Int64>;
+}
+
+export interface ListGuardsResponse {
+  guards: Array<Guard>;
+  needs_upgrade: boolean;
 }
 
 export interface ListHistoryResponse {
@@ -1287,6 +1313,7 @@ export interface PolicyTestCall {
   private: boolean;
   at?: string | null;
   keys: string;
+  region: string;
 }
 
 export interface PolicyTestResult {
@@ -1531,6 +1558,13 @@ export interface RuleDestination {
   kind: string;
   target: string;
   callback_url: string;
+}
+
+export interface RuleExitStats {
+  exit: string;
+  next_rule_id: string;
+  next_rule_name: string;
+  calls: Int64;
 }
 
 export interface RuleHop {
