@@ -127,7 +127,14 @@ async function readPictures() {
   await branch(/^Key 1.*sales.*ann.*No answer in 1m.*assistant/).waitFor();
   await branch(/^No answer in 1s.*Voicemail Smith & Sons/).waitFor();
   // Only the node knows whether the rule is closed now.
-  const readText = async () => (await picture.getByRole("list").first().textContent()).replace("Closed now", "");
+  // The counts of calls are loaded later than the picture.
+  const withoutCounts = (list) => {
+    const copy = list.cloneNode(true);
+    copy.querySelectorAll(".path-count").forEach((count) => count.remove());
+    return copy.textContent;
+  };
+  const readText = async () =>
+    (await picture.getByRole("list").first().evaluate(withoutCounts)).replace("Closed now", "");
   const fromNode = await readText();
   await inspect("numbers-path");
   await follow("main");
@@ -182,6 +189,33 @@ async function closeForToday() {
   await see("Open now");
 }
 
+async function splitKey() {
+  const key = target("Key 2 leads to");
+  const share = (number) => key.getByRole("group", {name: `Share ${number}`});
+  const edit = async () => {
+    await follow("Rules");
+    await follow("main");
+    await heading("Where its calls go");
+    await follow("Edit");
+  };
+  const stored = async () => (await storedRules()).main.attributes["tandem.menu.key.2"];
+  await edit();
+  await button("Split by weight", key).click();
+  await share(2).getByLabel("Rule", {exact: true}).selectOption("voicemail");
+  await share(2).getByLabel("Weight").fill("3");
+  await share(2).getByLabel("Only in region").fill("eu");
+  await see("Gets 25% of callers in eu.");
+  await inspect("split-editor");
+  await save();
+  assert.equal(await stored(), "rule:assistant=9,voicemail=3@eu");
+  await see("Key 2: 100% of callers, 75% in eu");
+
+  await edit();
+  await button("Remove share 2", key).click();
+  await save();
+  assert.equal(await stored(), "rule:assistant");
+}
+
 async function check() {
   await api("CreateSIPInboundTrunk", {trunk: {name: "Acme", numbers: [NUMBER], allowed_addresses: ["127.0.0.1"]}});
   await api("Apply", {draft: {objects: ["ann", "bob"].map((user) => ({account: {user, password: "never-used"}}))}});
@@ -195,6 +229,7 @@ async function check() {
   await explainByDay();
   await callWhileClosed();
   await closeForToday();
+  await splitKey();
 }
 
 try {

@@ -1,6 +1,6 @@
 //! Feeds the metrics by trunk, by agent and by application.
 
-use tandem_call_log::{CallRecord, CarrierCheck, Direction};
+use tandem_call_log::{CallLog, CallRecord, CarrierCheck, Direction};
 use tandem_model::{Blame, DispatchRuleId, ReasonCode};
 use tandem_outbound::OutboundRequest;
 use tandem_telemetry::instruments::{self, AgentSeries, TrunkSeries};
@@ -30,8 +30,10 @@ pub(crate) fn count_attempt(record: &CallRecord) {
 
 /// Counts the attempt at a trunk that a call leaves for the next one of its route set. The call may go on for an hour, so
 /// this does not wait for its record.
-pub(crate) fn count_failed_attempt(request: &OutboundRequest, reason: ReasonCode) {
+pub(crate) fn count_failed_attempt(request: &OutboundRequest, reason: ReasonCode, calls: &CallLog) {
     if let Some(trunk) = &request.dial.trunk_id {
+        let now = tandem_telemetry::now();
+        calls.count_failed_attempt(&request.call, Some(trunk), request.revision, reason, now);
         TrunkSeries::outbound(trunk).ended_unanswered(Blame::Carrier);
         CarrierCheck::new(request.call.project(), trunk.as_str()).count_attempt(reason);
     }

@@ -238,6 +238,7 @@ pub(crate) fn record_unplaced(
     }
     let mut entry = record::unplaced(request);
     record::steps::add_attempts(&mut entry, attempts);
+    plane.calls().count_refusal(&entry, reason, true);
     // Until it begins, a call that continues another one only has the regions of that call.
     let of_route = request.residency_of_route(&plane.catalog_of(request.call.project()));
     match of_route.and_then(|of_route| request.residency.intersection(&of_route)) {

@@ -205,6 +205,16 @@ impl Outbound {
             if let Err(PlaceError::Unplaced(unplaced)) = &begun {
                 let trunk = request.dial.trunk_id.as_ref();
                 tandem_call_log::report_unplaced(request.call.project(), trunk, unplaced.reason);
+                // A gateway counts the calls that it refuses itself.
+                if unplaced.reason.blame() == tandem_model::Blame::Node {
+                    self.nodes.plane().calls().count_failed_attempt(
+                        &request.call,
+                        trunk,
+                        request.revision,
+                        unplaced.reason,
+                        tandem_telemetry::now(),
+                    );
+                }
             }
         }
         begun

@@ -327,6 +327,27 @@ fn usage_without_one_node_fails_unless_it_is_allowed() {
 }
 
 #[test]
+fn rules_show_their_exits() {
+    let exits = json!([
+        {"exit": "key-1", "next_rule_id": "SDR_2", "next_rule_name": "sales", "calls": "7"},
+        {"exit": "closed", "calls": "2"},
+    ]);
+    let answers = [json!({"groups": [{"key": "SDR_1", "ended_here": "1", "exits": exits}]})];
+    let table = Ran::with("stats --by rule", &answers);
+    assert!(
+        table.lines()[1].ends_with("7 key-1 to sales, 2 closed"),
+        "{}",
+        table.printed
+    );
+    let csv = Ran::with("stats --by rule -o csv", &answers);
+    assert!(
+        csv.lines()[1].ends_with(",1,\"7 key-1 to sales, 2 closed\""),
+        "{}",
+        csv.printed
+    );
+}
+
+#[test]
 fn failover_adds_its_columns() {
     let answer =
         json!({"total": {"stats": {"attempts": "13", "moved_calls": "3", "lost_calls": "10"}}});

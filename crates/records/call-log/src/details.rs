@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use tandem_model::{
-    AnsweredBy, Conversation, CountryCode, PartyNumbers, Residency, RuleHop, SpeechUsage,
-    Timestamp, TrunkId,
+    AnsweredBy, Conversation, CountryCode, PartyNumbers, ReasonCode, Residency, RuleHop,
+    SpeechUsage, Timestamp, TrunkId,
 };
 
 use crate::{ApplicationRecord, PeerKind};
@@ -50,6 +50,8 @@ pub struct CallDetails {
     pub transfers: Vec<TransferRecord>,
     /// The steps from the rule that has matched the call to its present destination, oldest first.
     pub path: Vec<RuleHop>,
+    /// The notices that have failed the call, by their place in `path`. Empty in the records of release 0.4.0.
+    pub rule_failures: Vec<RuleFailure>,
     /// The outcome of the routing callback; `None` if the rule has none.
     pub route: Option<Box<RouteRecord>>,
     /// The failed requests and the skipped TwiML of the call's application.
@@ -64,6 +66,15 @@ pub struct CallDetails {
     pub quality: Vec<QualitySample>,
     /// How far the call's clock is ahead of its gateway's, in milliseconds: see [`crate::CallRecord::time_at`].
     pub clock_offset_ms: i64,
+}
+
+/// The first notice that has failed a call at one step of its path.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RuleFailure {
+    /// The number of hops that the call had made by then.
+    pub hops: u32,
+    /// The notice.
+    pub reason: ReasonCode,
 }
 
 /// The caller ID beyond the number. A call with a hidden number has only `verstat`.

@@ -14,13 +14,15 @@ mod peer_kind;
 mod q850;
 mod query;
 mod record;
+mod routing_counts;
+mod rule_visits;
 mod sink;
 pub mod trunks;
 
 pub use application::ApplicationRecord;
 pub use carrier_check::CarrierCheck;
 pub use details::{
-    CallDetails, CallerId, DialAttempt, Impairment, QualitySample, RouteRecord, SentQuality,
+    CallDetails, CallerId, DialAttempt, Impairment, QualitySample, RouteRecord, RuleFailure, SentQuality,
     TransferRecord,
 };
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
@@ -31,4 +33,5 @@ pub use query::{CallFilter, CallKey, CallPosition, CallQuery};
 pub use record::{
     CallRecord, CallState, Direction, KeyExchange, MediaReport, Parties, Times, VerdictRecord,
 };
-pub use sink::{RecordChange, RecordSink, ShedCall};
+pub use rule_visits::{RuleVisit, TakenExit};
+pub use sink::{RecordChange, RecordSink, RoutingCount, ShedCall};

@@ -93,7 +93,7 @@ pub struct CallQuery<'a> {
     pub node: Option<u64>,
     /// The id of the trunk, or of one that the call has tried before.
     pub trunk: &'a str,
-    /// The id of the dispatch rule.
+    /// The id of the dispatch rule, or of one at which the call has continued.
     pub rule: &'a str,
     /// The whole name of the room.
     pub room: &'a str,
@@ -208,7 +208,6 @@ impl CallQuery<'_> {
         // A search for a Call-ID that is built from a hidden number would test a guess.
         let sip_call_id =
             (!self.hides_numbers || !call.details.is_number_hidden).then_some(call.sip_call_id);
-        let rule = call.verdict.and_then(|verdict| verdict.rule.as_ref());
         (self.states.is_empty() || self.states.contains(&call.state))
             && self
                 .since
@@ -219,13 +218,21 @@ impl CallQuery<'_> {
                 .direction
                 .is_none_or(|direction| direction == call.direction)
             && self.matches_trunk(call)
-            && is(self.rule, rule.map(DispatchRuleId::as_str))
+            && self.matches_rule(call)
             && is(self.room, Some(call.room))
             && is(self.sip_call_id, sip_call_id)
             && is(self.agent, call.details.agent.as_deref())
             && self.matches_outcome(call)
             && self.matches_numbers(call)
             && self.matches_text(call)
+    }
+
+    fn matches_rule(&self, call: &CallSummary<'_>) -> bool {
+        let is_wanted = |id: Option<&DispatchRuleId>| id.is_some_and(|id| id.as_str() == self.rule);
+        let mut hops = call.details.path.iter();
+        self.rule.is_empty()
+            || is_wanted(call.verdict.and_then(|verdict| verdict.rule.as_ref()))
+            || hops.any(|hop| is_wanted(hop.next_rule.as_ref()))
     }
 
     fn matches_text(&self, call: &CallSummary<'_>) -> bool {

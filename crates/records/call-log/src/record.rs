@@ -9,7 +9,7 @@ use tandem_model::{
     RoomName, Timestamp, TrunkId,
 };
 
-use crate::CallDetails;
+use crate::{CallDetails, RuleFailure};
 
 const NANOS_PER_MILLI: i64 = 1_000_000;
 
@@ -83,6 +83,24 @@ impl CallRecord {
         if !self.notices.contains(&reason) {
             self.notices.push(reason);
         }
+        // The list of notices has each only once, and does not say at which rule it came.
+        if self.fails_present_rule(reason) && self.failure_after(self.details.path.len()).is_none()
+        {
+            let hops = self.details.path.len() as u32;
+            self.details
+                .rule_failures
+                .push(RuleFailure { hops, reason });
+        }
+    }
+
+    /// The notice that has failed the call after this number of hops.
+    pub(crate) fn failure_after(&self, hops: usize) -> Option<ReasonCode> {
+        let mut failures = self.details.rule_failures.iter();
+        Some(
+            failures
+                .find(|failure| failure.hops as usize == hops)?
+                .reason,
+        )
     }
 
     /// Why the call has failed: the reason of its end, or else the first notice that fails a call.
@@ -94,9 +112,7 @@ impl CallRecord {
                 .copied()
                 .find(|notice| self.has_failed_by_notice(*notice))
         };
-        self.reason
-            .filter(|reason| self.blame_for(*reason) != Blame::Nobody)
-            .or_else(notice)
+        self.failed_end().or_else(notice)
     }
 
     /// The notice that says why the call has ended with `trunk-untrusted` or `trunk-tls-failed`.
@@ -113,9 +129,21 @@ impl CallRecord {
     }
 
     pub(crate) fn has_failed_by_notice(&self, notice: ReasonCode) -> bool {
+        let failures = &self.details.rule_failures;
+        (self.fails_present_rule(notice) && self.notices.contains(&notice))
+            || failures.iter().any(|failure| failure.reason == notice)
+    }
+
+    fn fails_present_rule(&self, notice: ReasonCode) -> bool {
         // Callers who wait for a person are meant to overflow to the fallback.
         let is_intended = notice == ReasonCode::WaitTimeout && self.details.agent.is_none();
-        !is_intended && notice.fails_call_as_notice() && self.notices.contains(&notice)
+        !is_intended && notice.fails_call_as_notice()
+    }
+
+    /// The reason of the call's end, if that is a failure.
+    pub(crate) fn failed_end(&self) -> Option<ReasonCode> {
+        self.reason
+            .filter(|reason| self.blame_for(*reason) != Blame::Nobody)
     }
 
     /// The party that has caused [`Self::failure`].

@@ -1,6 +1,6 @@
 //! The interface through which changed call records reach a database. The crate `call-store` implements it.
 
-use tandem_model::{ProjectId, ReasonCode, Residency, SpeechUsage, TrunkId};
+use tandem_model::{ProjectId, ReasonCode, Residency, RoutingKey, SpeechUsage, Timestamp, TrunkId};
 
 use crate::CallRecord;
 
@@ -32,6 +32,15 @@ pub struct ShedCall {
     pub reason: ReasonCode,
 }
 
+/// One step of a call for the routing counts.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RoutingCount {
+    pub project: ProjectId,
+    /// When the call has reached the last object of its route. A later failure has this time too.
+    pub time: Timestamp,
+    pub key: RoutingKey,
+}
+
 /// Receives the records that are to be stored.
 pub trait RecordSink: Send + Sync {
     /// Called on a SIP thread while the record is locked, so it must not block.
@@ -42,6 +51,9 @@ pub trait RecordSink: Send + Sync {
 
     /// Counts a call in the statistics. It must not block either.
     fn count_shed(&self, call: ShedCall);
+
+    /// Adds a step to the routing counts. It must not block either.
+    fn count_routing(&self, count: RoutingCount);
 }
 
 /// The fields whose change makes a live call be stored again. Copying them allocates nothing.
@@ -50,6 +62,7 @@ pub(crate) struct OpenState {
     is_answered: bool,
     has_room: bool,
     has_agent: bool,
+    hops: usize,
     is_number_hidden: bool,
     residency: Residency,
 }
@@ -60,6 +73,7 @@ impl OpenState {
             is_answered: record.times.answered.is_some(),
             has_room: record.room.is_some(),
             has_agent: record.details.agent.is_some(),
+            hops: record.details.path.len(),
             is_number_hidden: record.details.is_number_hidden,
             residency: record.details.residency.clone(),
         }

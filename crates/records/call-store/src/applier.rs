@@ -115,7 +115,7 @@ impl Target {
 /// Whether the entry is a copy of the statistics of `origin`. That database skips it, because its own rows may be newer
 /// by now.
 fn is_stats_of(entry: &wire::RecordEntry, origin: u64) -> bool {
-    matches!(entry.change, Some(Change::Stats(_)))
+    matches!(&entry.change, Some(Change::Stats(stats)) if !crate::routing::are_counts(stats))
         && entry
             .writer
             .as_ref()

@@ -26,6 +26,7 @@ use crate::codec::record::SharedRecord;
 use crate::database::duplicates::shows_other_process;
 use crate::gaps::Gap;
 use crate::peaks::Peaks;
+use crate::routing::{NewCounts, RoutingTotals};
 use crate::shed::{ShedCounts, ShedTotals};
 use crate::waiting_traces::WaitingTraces;
 use crate::{Retention, codec, late_speech};
@@ -34,6 +35,8 @@ use crate::{Retention, codec, late_speech};
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
 /// A larger difference between the progress of the wall clock and of the monotonic clock means that the former was set.
 const MAX_CLOCK_STEP: Duration = Duration::from_secs(1);
+/// Keeps an entry of routing counts far below the size of a request to the replica.
+const MAX_ROWS_OF_ENTRY: usize = 100;
 
 /// Makes entries in the name of one process.
 #[derive(Clone)]
@@ -70,6 +73,7 @@ pub(crate) struct Entries {
     /// Has the record of every open call, and counts the most calls at once.
     peaks: Peaks,
     shed: ShedTotals,
+    routing: RoutingTotals,
     /// The open calls that have come from another process.
     resumed: HashSet<CallId, RandomState>,
     traces: WaitingTraces,
@@ -95,6 +99,7 @@ impl Entries {
     pub(crate) fn new(author: Author, capture: Capture, retention: Retention) -> Self {
         Self {
             shed: ShedTotals::default(),
+            routing: RoutingTotals::default(),
             peaks: Peaks::new(author.writer.region.clone()),
             author,
             resumed: HashSet::default(),
@@ -202,6 +207,19 @@ impl Entries {
         totals
             .map(|total| self.author.entry(Some(total), &Residency::ANYWHERE, now))
             .collect()
+    }
+
+    /// The entries with the routing counts that have changed.
+    pub(crate) fn routing(&mut self, counts: NewCounts) -> Vec<wire::RecordEntry> {
+        let now = tandem_telemetry::now();
+        let mut rows = self.routing.add(counts, self.author.writer.origin, now);
+        let mut entries = Vec::new();
+        while !rows.is_empty() {
+            let rows = rows.split_off(rows.len().saturating_sub(MAX_ROWS_OF_ENTRY));
+            let change = Change::Stats(wire::StoredStats { rows });
+            entries.push(self.author.entry(Some(change), &Residency::ANYWHERE, now));
+        }
+        entries
     }
 
     pub(crate) fn late_speech(&self, project: ProjectId, usage: SpeechUsage) -> wire::RecordEntry {

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use crossbeam_channel::Sender;
-use tandem_call_log::{CallRecord, Direction, RecordChange, RecordSink, ShedCall};
+use tandem_call_log::{CallRecord, Direction, RecordChange, RecordSink, RoutingCount, ShedCall};
 use tandem_limits::ProjectShares;
 use tandem_membership::nodes::{Backlog, BacklogLimit};
 use tandem_model::{Blame, ProjectId, SpeechUsage, Timestamp};
@@ -14,6 +14,7 @@ use tandem_tasks::lock;
 use crate::codec::record::SharedRecord;
 use crate::gaps::{GapCause, GapFiles};
 use crate::progress::report_dropped;
+use crate::routing::NewCounts;
 use crate::shed::ShedCounts;
 use crate::spool::Spool;
 
@@ -35,6 +36,7 @@ pub(crate) struct Intake {
     /// Summed for each project, which bounds its size.
     late_speech: Arc<Mutex<BTreeMap<ProjectId, SpeechUsage>>>,
     shed: Arc<Mutex<ShedCounts>>,
+    routing: Arc<Mutex<NewCounts>>,
     wake_writer: Arc<dyn Fn() + Send + Sync>,
     spool: Arc<Spool>,
     wake_spool: Sender<()>,
@@ -66,6 +68,7 @@ impl Intake {
             queue: Arc::default(),
             late_speech: Arc::default(),
             shed: Arc::default(),
+            routing: Arc::default(),
             wake_writer: Arc::new(wake_writer),
             spool,
             wake_spool,
@@ -114,6 +117,10 @@ impl Intake {
         std::mem::take(&mut *lock(&self.shed))
     }
 
+    pub(crate) fn take_routing(&self) -> NewCounts {
+        std::mem::take(&mut *lock(&self.routing))
+    }
+
     fn queue(&self) -> MutexGuard<'_, Queue> {
         lock(&self.queue)
     }
@@ -153,6 +160,10 @@ impl RecordSink for Intake {
 
     fn count_shed(&self, call: ShedCall) {
         *lock(&self.shed).entry(call).or_default() += 1;
+    }
+
+    fn count_routing(&self, count: RoutingCount) {
+        lock(&self.routing).add(count);
     }
 
     fn add_late_speech(&self, project: ProjectId, usage: SpeechUsage) {

@@ -27,6 +27,8 @@ mod reader;
 mod recordings;
 mod replay;
 mod replication;
+mod routing;
+mod rule_stats;
 mod shed;
 mod spool;
 mod sql;
@@ -51,6 +53,7 @@ pub use recordings::{IndexedRecording, RecordingIndex, RecordingSearch};
 pub use replication::{
     CallFeed, ClusterStats, RecordPeers, RecordingFile, RecordingFiles, Records, RecordsService,
 };
+pub use rule_stats::ExitKey;
 pub use stats::{Dimension, Stats, Sums};
 pub use store::{CallStore, Scope};
 

@@ -49,14 +49,26 @@ impl Peaks {
     /// Counts a call, in place of its earlier record.
     pub(crate) fn open(&mut self, record: Box<CallRecord>) {
         self.close(&record.id);
-        let mut slots = Vec::with_capacity(Dimension::ALL.len());
+        let mut groups = Vec::with_capacity(Dimension::ALL.len());
         // A live call has no reason yet, and usage has no peaks.
-        for dimension in Dimension::ALL
+        let dimensions = Dimension::ALL
             .iter()
-            .copied()
-            .filter(|one| !matches!(one, Dimension::Reason | Dimension::PeerKind))
-        {
-            let slot = self.slot_of(dimension, &record);
+            .filter(|one| !matches!(one, Dimension::Reason | Dimension::PeerKind));
+        groups.extend(dimensions.map(|one| Group::of(*one, &record, &self.region)));
+        if !record.details.path.is_empty() {
+            let later = record.rule_visits().into_iter().skip(1);
+            groups.extend(later.map(|visit| {
+                Group::with_key(Dimension::Rule, &record, visit.rule.as_str().into())
+            }));
+        }
+        let mut slots = Vec::with_capacity(groups.len());
+        for group in groups {
+            // The texts of a group are copied only for its first call.
+            let slot = self.slot_by_group.get(&group).copied().unwrap_or_else(|| {
+                let slot = self.counts.insert(Count::default());
+                self.slot_by_group.insert(group.into_owned(), slot);
+                slot
+            });
             let count = &mut self.counts[slot];
             count.now += 1;
             count.peak = count.peak.max(count.now);
@@ -115,17 +127,6 @@ impl Peaks {
             }
         }
         risen
-    }
-
-    /// The texts of a group are copied only for its first call.
-    fn slot_of(&mut self, dimension: Dimension, record: &CallRecord) -> DefaultKey {
-        let group = Group::of(dimension, record, &self.region);
-        if let Some(slot) = self.slot_by_group.get(&group) {
-            return *slot;
-        }
-        let slot = self.counts.insert(Count::default());
-        self.slot_by_group.insert(group.into_owned(), slot);
-        slot
     }
 }
 

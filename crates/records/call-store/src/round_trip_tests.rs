@@ -56,7 +56,7 @@ fn records() {
     RoundTrips::new(
         "internal",
         "StoredRecord StoredVerdict StoredMedia StoredDetails StoredHop StoredCallerId StoredConversation StoredUtterance
-         StoredRoute StoredStep StoredSentQuality StoredQualitySample StoredImpairment StoredApplicationStep",
+         StoredRoute StoredStep StoredSentQuality StoredQualitySample StoredImpairment StoredApplicationStep StoredRuleFailure",
     )
     .run(|s| {
         let record = record(s);

@@ -74,7 +74,9 @@ pub(crate) fn group<'a>(
         | Dimension::Rule
         | Dimension::Country
         | Dimension::Agent
-        | Dimension::PeerKind => None,
+        | Dimension::PeerKind
+        | Dimension::Exit
+        | Dimension::Routing => None,
     };
     Group {
         dimension: dimension.name_in(ProjectId::split(&total.dimension).0),

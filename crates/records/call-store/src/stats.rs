@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use strum::{EnumString, IntoStaticStr, VariantArray};
+use strum::{EnumString, IntoStaticStr};
 use tandem_call_log::{CallRecord, PeerKind};
 use tandem_model::{
     Blame, Conversation, CountryCode, DispatchRuleId, ProjectId, ReasonCode, SpeechUsage, TrunkId,
@@ -12,16 +12,14 @@ use tandem_model::{
 use tandem_wire::internal as wire;
 
 /// A way to group calls.
-#[derive(
-    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr, EnumString, VariantArray,
-)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, IntoStaticStr, EnumString)]
 #[strum(serialize_all = "kebab-case")]
 pub enum Dimension {
     /// One group.
     All,
     /// By the id of the trunk.
     Trunk,
-    /// By the id of the dispatch rule.
+    /// By the id of the dispatch rule. A call counts at each rule on its path.
     Rule,
     /// By the country of the peer's number.
     Country,
@@ -33,10 +31,24 @@ pub enum Dimension {
     Agent,
     /// By the [`PeerKind`], for the usage of projects.
     PeerKind,
+    /// By the [`ExitKey`](crate::ExitKey) of each way by which a call has left a rule.
+    Exit,
+    /// By [`RoutingKey`](tandem_model::RoutingKey). These rows have only attempts, and no hours (`routing.rs`).
+    Routing,
 }
 
 impl Dimension {
-    pub(crate) const ALL: &[Self] = Self::VARIANTS;
+    /// The dimensions in which every call counts.
+    pub(crate) const ALL: &[Self] = &[
+        Self::All,
+        Self::Trunk,
+        Self::Rule,
+        Self::Country,
+        Self::Region,
+        Self::Reason,
+        Self::Agent,
+        Self::PeerKind,
+    ];
 
     /// The name in requests and in the table `stats`.
     #[must_use]
@@ -63,14 +75,9 @@ impl Dimension {
 
     fn key<'a>(self, record: &'a CallRecord, region: &'a str) -> Option<&'a str> {
         match self {
-            Self::All => None,
+            Self::All | Self::Exit | Self::Routing => None,
             Self::Trunk => record.trunk().map(TrunkId::as_str),
-            Self::Rule => record
-                .verdict
-                .as_ref()?
-                .rule
-                .as_ref()
-                .map(DispatchRuleId::as_str),
+            Self::Rule => record.first_rule().map(DispatchRuleId::as_str),
             Self::Country => record.details.country.as_ref().map(CountryCode::as_str),
             Self::Region => Some(region),
             Self::Reason => record.reason.map(ReasonCode::code),
@@ -111,6 +118,18 @@ impl<'a> Group<'a> {
             key: Some(trunk.as_str().into()),
             trunk: Some(trunk.as_str().into()),
             ..Self::of(Dimension::Trunk, record, "")
+        }
+    }
+
+    /// The group of a call in a dimension in which it may have several keys.
+    pub(crate) fn with_key(
+        dimension: Dimension,
+        record: &'a CallRecord,
+        key: Cow<'a, str>,
+    ) -> Self {
+        Self {
+            key: Some(key),
+            ..Self::of(dimension, record, "")
         }
     }
 
@@ -254,6 +273,27 @@ impl Sums {
         sums.set(Sum::Attempts, calls.into());
         sums.set(Sum::NodeFailures, calls.into());
         sums
+    }
+
+    /// The sums of a call that is only counted.
+    pub(crate) fn of_attempt() -> Self {
+        let mut sums = Self::default();
+        sums.set(Sum::Attempts, 1);
+        sums
+    }
+
+    /// The sums of a call at one of its rules, with the failure there in place of that of the whole call.
+    pub(crate) fn with_blame(mut self, blame: Blame) -> Self {
+        for failures in [
+            Sum::CallerFailures,
+            Sum::CarrierFailures,
+            Sum::ApplicationFailures,
+            Sum::NodeFailures,
+        ] {
+            self.set(failures, 0);
+        }
+        self.set_blame(blame, self.answered() > 0);
+        self
     }
 
     /// The sums of an attempt that a call has left for its next trunk.

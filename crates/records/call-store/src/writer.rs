@@ -198,6 +198,7 @@ impl Writer {
             .entries
             .make(self.intake.take(&self.gaps), circumstances);
         entries.extend(self.entries.shed(self.intake.take_shed()));
+        entries.extend(self.entries.routing(self.intake.take_routing()));
         for (project, usage) in self.intake.take_late_speech() {
             entries.push(&self.entries.late_speech(project, usage));
         }

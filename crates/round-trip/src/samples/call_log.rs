@@ -24,8 +24,9 @@ samples! { s,
     struct CallDetails {
         from_uri, to_uri, is_number_hidden, caller_id, traceparent, other_parties, country, peer_kind, api_key, agent,
         first_word, beep, answered_by, conversation, residency, attempts, route_set, transfers, path, route,
-        application, speech, attributes: sorted_pairs(s), sent_quality, quality, clock_offset_ms,
+        rule_failures, application, speech, attributes: sorted_pairs(s), sent_quality, quality, clock_offset_ms,
     }
+    struct RuleFailure { hops, reason }
     struct CallerId { name, forwarded_from, verstat }
     enum PeerKind { LentCarrier, OwnCarrier, Extension }
     struct DialAttempt { started, trunk, target, status: status(s) }

@@ -6,7 +6,7 @@ import {may} from "../api/session";
 import {DISPATCH_RULE, INBOUND_TRUNK} from "../catalog/kinds";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {ACCOUNTS_TRUNK} from "../catalog/objects";
-import {PathPicture, RuleDestinationView} from "../paths/PathPicture";
+import {CountedPathPicture, RuleDestinationView} from "../paths/PathPicture";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {count} from "../ui/format";
@@ -29,7 +29,7 @@ function Rule({rule, isFirstUse}: {rule: NumberRule; isFirstUse: boolean}) {
       {links.length > 0 && (
         <details class="mt-1" open={isFirstUse}>
           <summary>The whole path</summary>
-          <PathPicture id={rule_id} name={rule_name} {...{links, has_more_links}} />
+          <CountedPathPicture id={rule_id} name={rule_name} {...{links, has_more_links}} />
         </details>
       )}
     </div>

@@ -1,6 +1,6 @@
 // Draws the paths of a rule's calls as nested lists, which screen readers follow as they are.
 import {Badge, Card, type Parent} from "../../shared/components";
-import type {RuleDestination, RuleLink, Settings} from "../api/messages";
+import type {CallStatsGroup, RuleDestination, RuleLink, Settings} from "../api/messages";
 import {useQuery} from "../api/query";
 import {isOtherProject} from "../api/session";
 import {destinationOf} from "../catalog/destination";
@@ -11,6 +11,7 @@ import {loadObject} from "../catalog/objects";
 import {DestinationView} from "../catalog/values";
 import {capitalized} from "../ui/format";
 import {branchesOf, captionOf, linksFrom, type Branch} from "./links";
+import {LinkCount, RuleCount, useRuleStats} from "./PathCounts";
 
 interface Stop {
   /** Empty for a target that is not a rule. */
@@ -45,7 +46,7 @@ function Box({id, name, destination, project, children}: Stop & Parent) {
   );
 }
 
-function Branches({branches, project}: {branches: Branch[]; project?: string}) {
+function Branches({branches, project, rules}: {branches: Branch[]; project?: string; rules?: CallStatsGroup[]}) {
   if (branches.length === 0) return null;
   return (
     <ul>
@@ -54,13 +55,15 @@ function Branches({branches, project}: {branches: Branch[]; project?: string}) {
           <div class="path-arrow">
             <div>
               {capitalized(captionOf(link))} {link.is_closed_now && <Badge tone="warning">Closed now</Badge>}
+              <LinkCount link={link} rules={rules} />
             </div>
           </div>
           <div>
             <Box id={link.next_rule_id} name={link.next_rule_name} destination={link.destination} project={project}>
+              <RuleCount id={link.next_rule_id} rules={rules} />
               {isRepeated && <small>Goes on as drawn elsewhere</small>}
             </Box>
-            <Branches branches={branches} project={project} />
+            <Branches branches={branches} project={project} rules={rules} />
           </div>
         </li>
       ))}
@@ -68,14 +71,23 @@ function Branches({branches, project}: {branches: Branch[]; project?: string}) {
   );
 }
 
-export function PathPicture({links, has_more_links, ...first}: Stop & {links: RuleLink[]; has_more_links?: boolean}) {
+type Path = Stop & {links: RuleLink[]; has_more_links?: boolean};
+
+export function PathPicture({links, has_more_links, rules, ...first}: Path & {rules?: CallStatsGroup[]}) {
   return (
     <figure class="path" aria-label={`The path of calls from ${first.name || first.id}`}>
-      <Box {...first} />
-      <Branches branches={branchesOf(links, first.id)} project={first.project} />
+      <Box {...first}>
+        <RuleCount id={first.id} rules={rules} />
+      </Box>
+      <Branches branches={branchesOf(links, first.id)} project={first.project} rules={rules} />
       {has_more_links && <small>The path goes on. Open one of its last rules to see more.</small>}
     </figure>
   );
+}
+
+/** With the calls that have taken each part of the path. */
+export function CountedPathPicture(path: Path) {
+  return <PathPicture {...path} rules={useRuleStats()} />;
 }
 
 function RulePathCard({rule}: {rule: Settings}) {
@@ -83,7 +95,7 @@ function RulePathCard({rule}: {rule: Settings}) {
   return (
     <Card title="Where its calls go">
       {rules && (
-        <PathPicture
+        <CountedPathPicture
           id={rule.sip_dispatch_rule_id}
           name={rule.name}
           destination={destinationOf(rule)}

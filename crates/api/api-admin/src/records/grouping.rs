@@ -21,13 +21,19 @@ pub(super) struct GroupId {
 
 impl Grouping {
     pub(super) const TRUNK: Self = Self::Dimension(Dimension::Trunk);
+    pub(super) const RULE: Self = Self::Dimension(Dimension::Rule);
 
     pub(super) fn parse(name: &str) -> Option<Self> {
         if name == "project" {
             return Some(Self::Project);
         }
         Dimension::of_name(name)
-            .filter(|dimension| !matches!(dimension, Dimension::All | Dimension::PeerKind))
+            .filter(|dimension| {
+                !matches!(
+                    dimension,
+                    Dimension::All | Dimension::PeerKind | Dimension::Exit | Dimension::Routing
+                )
+            })
             .map(Self::Dimension)
     }
 
@@ -52,7 +58,9 @@ impl Grouping {
             | Dimension::Country
             | Dimension::Region
             | Dimension::Reason
-            | Dimension::PeerKind => None,
+            | Dimension::PeerKind
+            | Dimension::Exit
+            | Dimension::Routing => None,
         };
         GroupId {
             key: key.to_owned(),

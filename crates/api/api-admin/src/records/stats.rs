@@ -20,6 +20,7 @@ use tandem_wire::admin as wire;
 use tandem_wire::internal::{StatsRequest, StatsRow};
 use tandem_wire::well_known::Timestamp;
 
+use super::exits::add_exits;
 use super::grouping::{GroupId, Grouping, trunk_name};
 
 const DEFAULT_PERIOD_SECONDS: u64 = 24 * 60 * 60;
@@ -74,7 +75,17 @@ impl StatsService {
                 None => ClusterStats::default(),
             }
         };
-        let (mut total, mut grouped) = tokio::join!(gather(scopes.total, whole), grouped);
+        let exits = async {
+            if by != Some(Grouping::RULE) {
+                return ClusterStats::default();
+            }
+            // Steps have no exits.
+            let period = Period { step: 0, ..period };
+            let request = stats_request(scopes.groups, &request, Dimension::Exit, period);
+            self.gather(context, request).await
+        };
+        let (mut total, mut grouped, exits) =
+            tokio::join!(gather(scopes.total, whole), grouped, exits);
         if scopes.groups != scopes.total {
             add_lent_calls(&catalog, &mut grouped.rows, &mut total.rows);
         }
@@ -83,6 +94,9 @@ impl StatsService {
             .map(|by| self.groups(by, scopes.groups, &grouped.rows, period))
             .unwrap_or_default();
         let left_out = groups.split_off(groups.len().min(limit(&request)));
+        if by == Some(Grouping::RULE) {
+            add_exits(&mut groups, &exits.rows, scopes.groups, &self.plane);
+        }
         let whole = group("", &total.rows.iter().collect::<Vec<_>>(), period);
         for group in &mut groups {
             if total.problems.is_empty() {
@@ -102,6 +116,7 @@ impl StatsService {
             .problems
             .into_iter()
             .chain(grouped.problems)
+            .chain(exits.problems)
             .chain(losses.unwrap_or_default())
             .chain(gaps)
             .collect();
@@ -224,11 +239,9 @@ fn group(key: &str, rows: &[&StatsRow], period: Period) -> wire::CallStatsGroup 
     });
     wire::CallStatsGroup {
         key: key.to_owned(),
-        name: String::new(),
-        project: String::new(),
-        application: String::new(),
         stats: Some(stats_to_wire(&whole)),
         steps: steps.collect(),
+        ..Default::default()
     }
 }
 

@@ -63,6 +63,11 @@ impl AgentMonitor {
     /// Records a fault that the call's room reports.
     pub(super) fn handle_fault(&mut self, reason: ReasonCode, call: &CallId, services: &Services) {
         self.is_agent_lost |= self.is_attended && reason == ReasonCode::AgentFailed;
+        // The call may ring for minutes before it fails, and a guard must know sooner.
+        let is_missing = matches!(reason, ReasonCode::NoAgentWorker | ReasonCode::AgentFailed);
+        if is_missing {
+            services.plane.calls().set_awaits_agent(call, true);
+        }
         services.notice(call, reason);
     }
 

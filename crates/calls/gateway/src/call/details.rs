@@ -123,6 +123,7 @@ impl DetailsWriter {
 
     /// Records the first agent that the peer can hear, in place of the one that the rule has requested.
     pub(super) fn note_agent(&mut self, call: &CallId, name: &str, services: &Services) {
+        services.plane.calls().set_awaits_agent(call, false);
         let is_first = self.first_word == FirstWord::AwaitsAgent;
         if is_first {
             self.first_word = FirstWord::AwaitsAnswer;

@@ -164,7 +164,7 @@ fn handle_command(call: &mut LiveCall, command: CallCommand, cx: &mut CallContex
             reroute::handle_found(call, Some(found), cx);
         }
         CallCommand::NextTrunk(NextTrunk::Elsewhere(successor)) => {
-            if reroute::let_go(&mut call.side, successor) {
+            if reroute::let_go(&mut call.side, successor, cx.services.plane.calls()) {
                 fence::drop_call(call, ReasonCode::TakenOver, cx);
             }
         }

@@ -297,7 +297,7 @@ impl TrunkSearch {
                 let trunk = request.dial.trunk_id.clone();
                 // The last trunk of a first search is counted with the record, or by the gateway that has passed the call on.
                 if !is_last || search.stage == Stage::Failover {
-                    count_failed_attempt(&request, error.reason);
+                    count_failed_attempt(&request, error.reason, self.plane.calls());
                 }
                 search.unresolved.push(DialAttempt {
                     started,

@@ -91,6 +91,10 @@ mod tests {
                 target: "tel:+4930333".into(),
                 status: None,
             }],
+            rule_failures: vec![tandem_call_log::RuleFailure {
+                hops: 0,
+                reason: tandem_model::ReasonCode::WaitTimeout,
+            }],
             path: vec![tandem_model::RuleHop {
                 time: started,
                 rule: tandem_model::DispatchRuleId::from_random(1),

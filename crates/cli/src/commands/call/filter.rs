@@ -40,7 +40,7 @@ pub(super) struct Filter {
     /// Only calls of this trunk
     #[arg(long, value_name = "NAME|ID")]
     trunk: Option<NameOrId>,
-    /// Only calls of this dispatch rule
+    /// Only calls that have reached this dispatch rule, also from another one
     #[arg(long, value_name = "NAME|ID")]
     rule: Option<NameOrId>,
     /// Only calls in this room

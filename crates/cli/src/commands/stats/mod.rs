@@ -9,7 +9,7 @@ use clap::Args;
 use jiff::Timestamp;
 use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
 
-use self::row::{CSV_COLUMNS, CSV_FAILOVER, CSV_PROJECT, Row};
+use self::row::{CSV_COLUMNS, CSV_EXITS, CSV_FAILOVER, CSV_PROJECT, Row};
 use crate::CliError;
 use crate::age::{parse_duration, parse_time, to_timestamp};
 use crate::client::{methods, to_json};
@@ -101,6 +101,9 @@ fn export(
     let mut columns = CSV_COLUMNS.to_vec();
     columns.extend(request.all_projects.then_some(CSV_PROJECT));
     columns.extend(CSV_FAILOVER);
+    if request.by == "rule" {
+        columns.extend(CSV_EXITS);
+    }
     let mut writer = RowWriter::begin(format, &columns, out)?;
     for row in Row::all(request, stats) {
         writer.write(&row, &to_json(&row))?;

@@ -3,6 +3,7 @@
 use serde::Serialize;
 use tandem_wire::admin::{
     CallStats, CallStatsGroup, CallStatsStep, GetCallStatsRequest, GetCallStatsResponse,
+    RuleExitStats,
 };
 use tandem_wire::well_known::Timestamp;
 
@@ -54,6 +55,40 @@ pub(super) const CSV_FAILOVER: [CsvColumn<Row>; 2] = [
     ("lost_calls", |row| row.lost_calls.to_string()),
 ];
 
+/// The last columns in an export by rule. They are empty for steps.
+pub(super) const CSV_EXITS: [CsvColumn<Row>; 2] = [
+    ("ended_here", |row| plain(&row.ended_here)),
+    ("exits", Row::exits_text),
+];
+
+/// As [`RuleExitStats`].
+#[derive(Debug, Serialize)]
+struct Exit {
+    exit: String,
+    next_rule_id: String,
+    next_rule_name: String,
+    calls: u64,
+}
+
+impl Exit {
+    fn new(stats: &RuleExitStats) -> Self {
+        Self {
+            exit: stats.exit.clone(),
+            next_rule_id: stats.next_rule_id.clone(),
+            next_rule_name: stats.next_rule_name.clone(),
+            calls: stats.calls,
+        }
+    }
+
+    fn text(&self) -> String {
+        let target = [&self.next_rule_name, &self.next_rule_id]
+            .into_iter()
+            .find(|text| !text.is_empty());
+        let target = target.map(|rule| format!(" to {rule}")).unwrap_or_default();
+        format!("{} {}{target}", self.calls, self.exit)
+    }
+}
+
 /// The statistics of one group in one period. The fields are those of [`CallStatsGroup`] and [`CallStats`].
 ///
 /// Counts are JSON numbers here, whereas the API's JSON has strings for 64 bits.
@@ -90,6 +125,11 @@ pub(super) struct Row {
     node_failures: u64,
     pub(super) moved_calls: u64,
     pub(super) lost_calls: u64,
+    /// Only the whole period of a rule has this and `exits`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ended_here: Option<u64>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    exits: Vec<Exit>,
 }
 
 impl Row {
@@ -103,7 +143,11 @@ impl Row {
         let mut rows = Vec::new();
         for group in groups {
             if request.step_seconds == 0 {
-                rows.push(Self::of_period(group, stats));
+                rows.push(Self {
+                    ended_here: (request.by == "rule").then_some(group.ended_here),
+                    exits: group.exits.iter().map(Exit::new).collect(),
+                    ..Self::of_period(group, stats)
+                });
             }
             let steps = group.steps.iter();
             rows.extend(steps.map(|step| Self::of_step(group, step, request.step_seconds)));
@@ -123,6 +167,19 @@ impl Row {
             until: stats.until,
             ..Self::new(group, &group.stats.unwrap_or_default())
         }
+    }
+
+    /// The failed calls, whoever is to blame.
+    pub(super) fn failures(&self) -> u64 {
+        self.caller_failures
+            + self.carrier_failures
+            + self.application_failures
+            + self.node_failures
+    }
+
+    /// Such as `12 key-1 to sales, 3 closed`.
+    pub(super) fn exits_text(&self) -> String {
+        Vec::from_iter(self.exits.iter().map(Exit::text)).join(", ")
     }
 
     fn of_step(group: &CallStatsGroup, step: &CallStatsStep, step_seconds: u32) -> Self {
@@ -167,6 +224,8 @@ impl Row {
             node_failures: stats.node_failures,
             moved_calls: stats.moved_calls,
             lost_calls: stats.lost_calls,
+            ended_here: None,
+            exits: Vec::new(),
         }
     }
 }

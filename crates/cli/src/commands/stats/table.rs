@@ -39,9 +39,13 @@ const CONVERSATION: &[Column<Row>] = &[
 
 /// Groups by rule have these too.
 const APPLICATION: &[Column<Row>] = &[
+    ("FAILED", |row| Cell::text(&row.failures())),
     ("APP FAILED", |row| Cell::text(&row.application_failures)),
     ("APPLICATION", |row| Cell::text(&row.application)),
 ];
+
+/// Groups by rule have this too, if calls have left one.
+const EXITS: Column<Row> = ("LEFT BY", |row| Cell::text(&row.exits_text()));
 
 /// A period with a failover has these too.
 const FAILOVER: &[Column<Row>] = &[
@@ -65,12 +69,19 @@ pub(super) fn render(
     if rows.iter().any(|row| row.moved_calls + row.lost_calls > 0) {
         columns.extend(FAILOVER);
     }
+    let has_exits = stats.groups.iter().any(|group| !group.exits.is_empty());
+    if has_exits && request.step_seconds == 0 {
+        columns.push(EXITS);
+    }
     let table = output.table(&columns, WIDE, &rows);
     let mut text = format!(
         "{table}\nEnded calls that began from {} until {}.\n",
         plain(&stats.since),
         plain(&stats.until)
     );
+    if has_exits {
+        text += "A call counts at each rule that it has reached, and once in the total.\n";
+    }
     if let Some(left_out) = left_out(stats) {
         text += &format!("{left_out}.\n");
     }

@@ -1,6 +1,7 @@
 //! The records of a node's calls: live ones in sharded maps, and ended and refused ones in rings of fixed size.
 
 mod retention;
+mod routing;
 mod search;
 
 use std::cmp::Reverse;
@@ -14,6 +15,7 @@ use tandem_tasks::lock;
 use crate::ended::{CompactRecord, EndedCalls};
 use crate::events::{EventSender, RecordSnapshot};
 use crate::outcome::{change_and_report, report_end, report_notice};
+use crate::routing_counts::{Position, RoutingCounter};
 use crate::sink::OpenState;
 use crate::{
     CallEvent, CallFilter, CallKey, CallObserver, CallRecord, CallState, LockoutEvent,
@@ -60,6 +62,8 @@ struct Inner {
     refused: Mutex<EndedCalls>,
     /// Attempts of a flood, which must not displace the refused calls of real peers either.
     flood: Mutex<EndedCalls>,
+    /// Locked after a shard of `live`, and never before one.
+    routing: Mutex<RoutingCounter>,
     events: EventSender,
     sink: OnceLock<Box<dyn RecordSink>>,
 }
@@ -83,6 +87,7 @@ impl CallLog {
                 ended: Mutex::new(EndedCalls::new(ended)),
                 refused: Mutex::new(EndedCalls::new(refused)),
                 flood: Mutex::new(EndedCalls::new(refused)),
+                routing: Mutex::new(RoutingCounter::new()),
                 events: EventSender::default(),
                 sink: OnceLock::new(),
             }),
@@ -129,6 +134,7 @@ impl CallLog {
     /// Removes the record of a call that goes on at another node, so that requests for it are forwarded there.
     pub fn hand_over(&self, id: &CallId) {
         if let Some(record) = self.shard(id).remove(id) {
+            self.count(|counter, sink| counter.end(&record, sink));
             self.inner.events.send(CallEvent::HandedOver, &record);
             self.store(RecordChange::HandedOver, record);
         }
@@ -142,6 +148,13 @@ impl CallLog {
     fn store(&self, change: RecordChange, record: Box<CallRecord>) {
         if let Some(sink) = self.inner.sink.get() {
             sink.record_changed(change, record);
+        }
+    }
+
+    /// Without a sink, no call is followed for the routing counts.
+    fn count(&self, step: impl FnOnce(&mut RoutingCounter, &dyn RecordSink)) {
+        if let Some(sink) = self.inner.sink.get() {
+            step(&mut lock(&self.inner.routing), &**sink);
         }
     }
 
@@ -183,7 +196,11 @@ impl CallLog {
             // The snapshot copies texts, so it is only taken if an event could be sent.
             let before = events.is_enabled().then(|| RecordSnapshot::of(record));
             let stored = OpenState::of(record);
+            let position = Position::new(record);
             change_and_report(record, change);
+            if Position::new(record) != position {
+                self.count(|counter, sink| counter.follow(record, sink));
+            }
             if record.times.answered.is_some() && OpenState::of(record) != stored {
                 self.store(RecordChange::Opened, record.clone());
             }
@@ -265,6 +282,7 @@ impl CallLog {
         change: impl FnOnce(&mut CallRecord),
     ) {
         complete(record, ended, change);
+        self.count(|counter, sink| counter.end(record, sink));
         self.inner.events.send(CallEvent::Ended, record);
     }
 

@@ -108,6 +108,8 @@ impl RecordSink for BilledCharacters {
 
     fn count_shed(&self, _: crate::ShedCall) {}
 
+    fn count_routing(&self, _: crate::RoutingCount) {}
+
     fn add_late_speech(&self, _: ProjectId, usage: SpeechUsage) {
         let billed = Billed::Late(usage.speech_characters);
         self.0.try_send(billed).expect("few changes");

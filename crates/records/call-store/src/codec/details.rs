@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use tandem_call_log::{
     ApplicationRecord, CallDetails, CallerId, DialAttempt, Impairment, PeerKind, QualitySample,
-    RouteRecord, SentQuality, TransferRecord,
+    RouteRecord, RuleFailure, SentQuality, TransferRecord,
 };
 use tandem_model::{
-    AnsweredBy, CountryCode, DispatchRuleId, PartyNumbers, Residency, RuleExit, RuleHop,
-    SpeechUsage, Timestamp, TrunkId,
+    AnsweredBy, CountryCode, DispatchRuleId, PartyNumbers, ReasonCode, Residency, RuleExit,
+    RuleHop, SpeechUsage, Timestamp, TrunkId,
 };
 use tandem_wire::internal as wire;
 
@@ -80,6 +80,7 @@ pub fn encode(details: &CallDetails) -> wire::StoredDetails {
             mos: sent.mos,
         }),
         path: details.path.iter().map(encode_hop).collect(),
+        rule_failures: details.rule_failures.iter().map(encode_failure).collect(),
         route: details.route.as_deref().map(encode_route),
         quality: details.quality.iter().map(encode_sample).collect(),
     }
@@ -144,6 +145,11 @@ pub fn decode(stored: &wire::StoredDetails) -> Option<CallDetails> {
         route_set: TrunkId::try_new(&stored.route_set_id).ok(),
         transfers: transfers.collect(),
         path: stored.path.iter().filter_map(decode_hop).collect(),
+        rule_failures: stored
+            .rule_failures
+            .iter()
+            .filter_map(decode_failure)
+            .collect(),
         attributes: attributes
             .map(|(name, value)| (name.as_str().into(), value.as_str().into()))
             .collect(),
@@ -196,6 +202,21 @@ fn decode_hop(hop: &wire::StoredHop) -> Option<RuleHop> {
         exit: RuleExit::parse(&hop.exit)?,
         target: hop.target.as_str().into(),
         next_rule: DispatchRuleId::try_new(&hop.next_rule_id).ok(),
+    })
+}
+
+fn encode_failure(failure: &RuleFailure) -> wire::StoredRuleFailure {
+    wire::StoredRuleFailure {
+        hops: failure.hops,
+        reason: failure.reason.code().to_owned(),
+    }
+}
+
+/// `None` for a reason of a later release.
+fn decode_failure(stored: &wire::StoredRuleFailure) -> Option<RuleFailure> {
+    Some(RuleFailure {
+        hops: stored.hops,
+        reason: ReasonCode::of_code(&stored.reason)?,
     })
 }
 

@@ -10,7 +10,7 @@ type Column = (&'static str, fn(&StoredCall) -> Value);
 
 /// docs/applications/records.md describes each.
 #[rustfmt::skip]
-pub(super) const COLUMNS: [Column; 34] = [
+pub(super) const COLUMNS: [Column; 35] = [
     ("started_ns", |call| call.record.times.started.into()),
     ("call_id", |call| call.record.id.as_str().into()),
     ("sip_call_id", |call| Value::key(&call.record.sip_call_id)),
@@ -24,7 +24,8 @@ pub(super) const COLUMNS: [Column; 34] = [
     ("country", |call| call.record.details.country.as_ref().map(CountryCode::as_str).into()),
     ("trunk_id", |call| call.record.trunk().map(TrunkId::as_str).into()),
     ("failed_trunks", |call| failed_trunks(&call.record).into()),
-    ("rule_id", |call| rule(&call.record).into()),
+    ("rule_id", |call| call.record.first_rule().map(DispatchRuleId::as_str).into()),
+    ("later_rules", |call| later_rules(&call.record).into()),
     ("account_id", |call| call.record.account().map(AccountId::as_str).into()),
     ("api_key", |call| call.record.details.api_key.as_deref().into()),
     ("room", |call| call.record.room.as_ref().map(RoomName::as_str).into()),
@@ -47,13 +48,10 @@ pub(super) const COLUMNS: [Column; 34] = [
     ("origin", |call| call.origin.into()),
 ];
 
-fn rule(record: &CallRecord) -> Option<&str> {
-    record
-        .verdict
-        .as_ref()?
-        .rule
-        .as_ref()
-        .map(DispatchRuleId::as_str)
+fn later_rules(record: &CallRecord) -> Option<Value> {
+    let hops = record.details.path.iter();
+    let rules = hops.filter_map(|hop| hop.next_rule.as_ref());
+    list(&Vec::from_iter(rules.map(DispatchRuleId::as_str)))
 }
 
 fn duration_millis(record: &CallRecord) -> u64 {

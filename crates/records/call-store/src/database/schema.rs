@@ -19,6 +19,7 @@ const SQLITE: &[&str] = &[
     include_str!("../../migrations/sqlite/12.sql"),
     include_str!("../../migrations/sqlite/13.sql"),
     include_str!("../../migrations/sqlite/14.sql"),
+    include_str!("../../migrations/sqlite/15.sql"),
 ];
 const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/1.sql"),
@@ -35,6 +36,7 @@ const POSTGRES: &[&str] = &[
     include_str!("../../migrations/postgres/12.sql"),
     include_str!("../../migrations/postgres/13.sql"),
     include_str!("../../migrations/postgres/14.sql"),
+    include_str!("../../migrations/postgres/15.sql"),
 ];
 
 /// The key of the advisory lock under which nodes migrate one at a time: "tandem" in ASCII.

@@ -17,7 +17,7 @@ use crate::gaps::GAP_DIMENSION;
 use crate::period::{HOUR, MINUTE, round_down};
 use crate::sql::{Dialect, Row, Sql, Value, placeholders};
 use crate::stats::{Group, SUM_COLUMNS};
-use crate::{Dimension, Period, StoreError, Sums, late_speech, shed};
+use crate::{Dimension, Period, StoreError, Sums, late_speech, routing, rule_stats, shed};
 
 const NANOS: u64 = 1_000_000_000;
 const KEY_COLUMNS: &str =
@@ -77,12 +77,22 @@ impl StatsChanges {
         for call in calls.into_iter().filter(|call| is_counted(table, call)) {
             let sums = Sums::of(&call.record);
             let minute = round_down(call.record.times.started.unix_nanos, MINUTE * NANOS);
+            let of_path = rule_stats::rows_of_path(&call.record, sums);
             for &dimension in Dimension::ALL {
+                if dimension == Dimension::Rule && !of_path.is_empty() {
+                    continue;
+                }
                 let group = Group::of(dimension, &call.record, &call.region);
                 totals
                     .entry((group, call.origin, minute))
                     .or_default()
                     .add(sign(sums.counted_in(dimension, &call.record)).values());
+            }
+            for (group, sums) in of_path {
+                totals
+                    .entry((group, call.origin, minute))
+                    .or_default()
+                    .add(sign(sums).values());
             }
             for (trunk, _) in call.record.failed_trunks() {
                 let group = Group::of_failed_trunk(&call.record, trunk);
@@ -289,7 +299,10 @@ pub(crate) fn stats_of_origin(
             origin.into(),
         ]
     };
-    let lists: Vec<_> = dimensions(sql, step)?.iter().map(parameters).collect();
+    let mut names = dimensions(sql, step)?;
+    // These rows are many, and matter only for minutes. A replica gets each as it changes.
+    names.retain(|name| !routing::is_dimension(name));
+    let lists: Vec<_> = names.iter().map(parameters).collect();
     Ok(sql
         .query_each(&select, &lists)?
         .iter()

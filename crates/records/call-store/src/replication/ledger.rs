@@ -170,6 +170,7 @@ fn started_at(entry: &wire::RecordEntry, location: &Location) -> Option<u64> {
         Change::Ended(record) | Change::Refused(record) => Some(record.started_unix_nanos),
         Change::Trace(trace) => Some(trace.call.as_ref()?.started_unix_nanos),
         Change::Recording(recording) => Some(recording.started_unix_nanos),
+        Change::Stats(stats) if crate::routing::are_counts(stats) => None,
         Change::Stats(stats) => stats
             .rows
             .iter()

@@ -68,6 +68,10 @@ fn full_record() -> CallRecord {
         notices: vec![ReasonCode::ForeignMedia],
         former_sip_call_ids: vec!["former@carrier.test".into()],
         details: CallDetails {
+            rule_failures: vec![tandem_call_log::RuleFailure {
+                hops: 0,
+                reason: ReasonCode::WaitTimeout,
+            }],
             path: vec![tandem_model::RuleHop {
                 time: tandem_model::Timestamp { unix_nanos: 7 },
                 rule: tandem_model::DispatchRuleId::from_random(1),

@@ -174,7 +174,7 @@ async fn earlier_records_are_added(node: Node) {
     if let Some(postgres) = &node.postgres {
         assert_eq!(
             postgres.query("DELETE FROM migrations WHERE version >= 9"),
-            "DELETE 6"
+            "DELETE 7"
         );
     }
     let path = node.file("calls.db");

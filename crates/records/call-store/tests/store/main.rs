@@ -12,6 +12,7 @@ mod faults;
 mod feed;
 mod hosts;
 mod records;
+mod rules;
 mod search;
 mod shared;
 mod support;

@@ -449,7 +449,11 @@ impl Intake<'_> {
             entry.notice(ReasonCode::StaleProof);
         }
         tracing::debug!(call = %self.id, ?trust_level, codec = entry.codec, "an INVITE is admitted");
-        cx.services.plane.calls().begin(entry);
+        let is_identified = is_identified(decision, &info, self.flow);
+        cx.services
+            .plane
+            .calls()
+            .begin_counted(entry, is_identified);
         cx.services.note_repair(&self.id, self.invite);
         instruments::call_began();
         // The former holder of the address may have begun a call for an earlier transmission of this INVITE.
@@ -558,6 +562,11 @@ impl Intake<'_> {
         cx.services
             .capture
             .refuse(self.invite.call_id().unwrap_or_default(), self.project());
+        if let Some(decision) = decision {
+            let is_identified = is_identified(decision, &self.info, self.flow);
+            let calls = cx.services.plane.calls();
+            calls.count_refusal(&entry, reason, is_identified);
+        }
         self.protect(&mut entry, decision, cx);
         let notice = record::repair(&self.id, self.invite);
         let now = tandem_telemetry::now();
@@ -619,6 +628,14 @@ impl Intake<'_> {
         let reply = with_fields(reply, &refused.fields);
         cx.endpoint.respond(self.tx, &reply, cx.now);
     }
+}
+
+/// Whether the caller has proved an account, or its trunk has admitted it by password or address.
+fn is_identified(decision: &Decision, info: &CallInfo, flow: Flow) -> bool {
+    let trunk = decision.trunk.as_deref();
+    let is_admitted = decision.verdict != Verdict::Challenge
+        && trunk.is_some_and(|trunk| trunk.identifies(flow.peer.ip()));
+    info.account.is_some() || is_admitted
 }
 
 /// The settings of an inbound call's state machine.

@@ -128,7 +128,7 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
         calls.resume(entry);
         calls.tell(&order.request.call, CallEvent::Resumed);
     } else {
-        calls.begin(entry);
+        calls.begin_counted(entry, true);
     }
     if toll::drops_inherited(&order.request, &cx.services.plane) {
         cx.services

@@ -6,6 +6,7 @@
 //! trunk needs another gateway, the task passes the call on, and `let_go` ends its part here.
 
 use tandem_call::{Input, Output};
+use tandem_call_log::CallLog;
 use tandem_dispatch::AttemptOutcome;
 use tandem_model::{Attributes, ReasonCode, attribute};
 use tandem_outbound::OutboundRequest;
@@ -96,14 +97,14 @@ impl Outbound {
     }
 
     /// Counts the failure of the trunk that the call leaves.
-    fn count_left_trunk(&self) {
+    fn count_left_trunk(&self, calls: &CallLog) {
         let reason = self
             .failure
             .as_ref()
             .map_or(ReasonCode::TrunkFailed, |why| {
                 why.tls_cause().unwrap_or(why.reason)
             });
-        count_failed_attempt(&self.request, reason);
+        count_failed_attempt(&self.request, reason, calls);
     }
 
     /// Whether a displacement must wait for the end of the search for the next trunk.
@@ -127,7 +128,7 @@ impl Outbound {
 }
 
 /// Gives the requester of a call to the task that has passed it on. Returns whether the call still waited for that.
-pub(in crate::call) fn let_go(side: &mut Side, successor: Successor) -> bool {
+pub(in crate::call) fn let_go(side: &mut Side, successor: Successor, calls: &CallLog) -> bool {
     let Side::Outbound(outbound) = side else {
         return false;
     };
@@ -138,7 +139,7 @@ pub(in crate::call) fn let_go(side: &mut Side, successor: Successor) -> bool {
     // The task has ended if the node shuts down.
     let _ = successor.sender.send((requester, search.end));
     if !successor.is_repeated {
-        outbound.count_left_trunk();
+        outbound.count_left_trunk(calls);
         count_failover(search.outcome);
     }
     true
@@ -265,7 +266,7 @@ fn change_trunk(
     let Side::Outbound(outbound) = call.side else {
         return;
     };
-    outbound.count_left_trunk();
+    outbound.count_left_trunk(cx.services.plane.calls());
     let before = outbound.entry(call.id).attributes;
     *outbound.request = request.clone();
     outbound.request.dial.drop_unused_numbers();

@@ -82,7 +82,13 @@ impl Filter {
     pub(super) fn new(query: &CallQuery<'_>) -> Self {
         let mut filter = Self::default();
         filter.require_text("direction", query.direction.map_or("", Direction::name));
-        filter.require_text("rule_id", query.rule);
+        if !query.rule.is_empty() {
+            let values = [
+                query.rule.into(),
+                format!(" {} ", query.rule).as_str().into(),
+            ];
+            filter.require("(rule_id = ? OR instr(later_rules, ?) > 0)", values);
+        }
         filter.require_text("agent", query.agent);
         filter.require_text(END_STATUS, query.end_status);
         filter.require_part_of_texts(query.text, query.hides_numbers);

@@ -1,0 +1,3 @@
+-- The rules at which a call has continued after `rule_id`, each between spaces.
+ALTER TABLE calls ADD COLUMN IF NOT EXISTS later_rules TEXT;
+ALTER TABLE refused_calls ADD COLUMN IF NOT EXISTS later_rules TEXT;
