@@ -1,10 +1,11 @@
 //! Decides the operator's commands for projects, and checks that the change of one project takes nothing from another.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tandem_model::{
-    ApiKeyForm, ApiKeySpec, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Role,
-    Sealed, missing_numbers,
+    ApiKeyForm, ApiKeySpec, NumberBlock, PhoneNumber, Project, ProjectId, ProjectSpec,
+    ProjectState, Role, Sealed, Stem, missing_numbers,
 };
 
 use super::{api_key, first_free, ownership};
@@ -146,11 +147,11 @@ fn spec_after(
 ) -> Result<ProjectSpec, Refusal> {
     let catalog = cluster.view_or_closed(stored.id);
     check_numbers_with_blocks("numbers", &change.removed_numbers)?;
-    let unlisted = match (&change.numbers, &change.removed_numbers[..]) {
-        (Some(_), _) | (None, []) => Vec::new(),
-        (None, removed) => missing_numbers(removed, &stored.spec.numbers),
+    let removed = match change.numbers {
+        Some(_) => &[][..],
+        None => &change.removed_numbers,
     };
-    if let Some(entry) = unlisted.iter().find(|entry| catalog.has_reserved(entry)) {
+    if let Some(entry) = still_reserved(&catalog, &stored.spec.numbers, removed) {
         let text = format!(
             "{:?} is reserved by a prefix or range: remove that one, and add the parts that stay",
             entry.as_str()
@@ -158,6 +159,34 @@ fn spec_after(
         return Err(Refusal::invalid("numbers", text));
     }
     Ok(change.applied_knowing(&stored.spec, |entry| catalog.has_reserved(entry)))
+}
+
+/// A removed entry that would stay reserved, because the project keeps a prefix or range that has it.
+fn still_reserved<'a>(
+    catalog: &ProjectCatalog,
+    stored: &'a [PhoneNumber],
+    removed: &'a [PhoneNumber],
+) -> Option<&'a PhoneNumber> {
+    if removed.is_empty() {
+        return None;
+    }
+    let unlisted = missing_numbers(removed, stored);
+    if let Some(entry) = unlisted.iter().find(|entry| catalog.has_reserved(entry)) {
+        return Some(entry);
+    }
+    let gone: BTreeSet<_> = removed.iter().map(PhoneNumber::comparison_key).collect();
+    let kept = stored
+        .iter()
+        .filter(|entry| !gone.contains(entry.comparison_key()));
+    let blocks: Vec<_> = kept.filter_map(NumberBlock::of).collect();
+    let stems = || blocks.iter().flat_map(NumberBlock::stems);
+    let forms: BTreeSet<_> = stems().map(Stem::form).collect();
+    let keys: BTreeSet<_> = stems().map(Stem::key).collect();
+    removed.iter().find(|entry| {
+        let number = entry.normalized();
+        let mut its_keys = forms.iter().filter_map(|form| form.key_of(&number));
+        its_keys.any(|key| keys.contains(&key))
+    })
 }
 
 /// The events for one project of a transaction. [`check_edited`] must follow in the transaction's final state.
