@@ -27,7 +27,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
-use tandem_control_plane::{ControlPlane, Decided, ForwardError, Leader, NodeId, Undecided};
+use tandem_control_plane::{
+    ControlPlane, Decided, ExecuteError, ForwardError, Leader, NodeId, NotApplied, Undecided,
+};
 use tandem_membership::nodes::Nodes;
 use tandem_model::KeyLimits;
 use tandem_wire::internal as wire;
@@ -40,7 +42,7 @@ use crate::request::{Encoding, MethodName, Reply, Request};
 use crate::timeouts::TimeLimit;
 use crate::{ApiError, Code};
 use leader_client::{LeaderClient, LeaderConnection};
-use message::{read_answer, unreachable, write_request};
+use message::{read_answer, unreachable, unreadable, write_request};
 
 /// The default time limit for finding a node that decides a request.
 pub const FORWARD_TIMEOUT: Duration = Duration::from_secs(3);
@@ -138,10 +140,18 @@ impl Forwarder {
         request: &Request,
         here: impl Fn(Request) -> F,
     ) -> Result<Reply, ApiError> {
-        if self.plane.older_leader().is_some() {
-            check_readable(request.clone(), here).await?;
+        if self.plane.older_leader().is_none() {
+            return self.to_leader(node, method, request).await;
         }
-        self.to_leader(node, method, request).await
+        check_readable(request.clone(), here).await?;
+        match self.to_leader(node, method, request).await {
+            // The leader calls a method that it lacks unavailable, but no retry would help.
+            Err(error) if error.message == unreadable("method").message => {
+                let field = "this method";
+                Err(ExecuteError::NotApplied(NotApplied::UpgradeNeeded { node, field }).into())
+            }
+            answer => answer,
+        }
     }
 
     /// Forwards a request to the leader, which does not forward it again. Short requests are sent in batches.
