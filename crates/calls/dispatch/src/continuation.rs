@@ -124,6 +124,12 @@ fn merged_headers(mut inherited: HeaderRules, own: HeaderRules) -> HeaderRules {
         .to_attributes
         .retain(|_, name| own.to_attributes.values().all(|other| other != name));
     inherited.to_attributes.extend(own.to_attributes);
+    inherited.literal.retain(|name, _| {
+        !own.literal
+            .keys()
+            .any(|other| other.eq_ignore_ascii_case(name))
+    });
+    inherited.literal.extend(own.literal);
     inherited
 }
 

@@ -169,9 +169,9 @@ pub(super) fn unused_media(rule: &DispatchRule) -> Option<String> {
 /// Warns of headers that only a rule for outbound calls would send.
 pub(super) fn unsent_headers(rule: &DispatchRule) -> Option<String> {
     let headers = &rule.spec.options.as_ref()?.headers;
-    let has_any = !headers.literal.is_empty() || !headers.from_attributes.is_empty();
-    (has_any && rule.direction() == RuleDirection::Inbound).then(|| {
-        "headers and attributes_to_headers have no effect on a rule for inbound calls: set them on the trunk".to_owned()
+    (!headers.from_attributes.is_empty() && rule.direction() == RuleDirection::Inbound).then(|| {
+        "attributes_to_headers has no effect on a rule for inbound calls: set it on the trunk"
+            .to_owned()
     })
 }
 

@@ -281,6 +281,7 @@ fn target_adds_its_mapping_of_headers() {
             to_attributes: pairs
                 .map(|(header, name)| (header.into(), name.into()))
                 .into(),
+            literal: [(pairs[1].0.into(), "sent".into())].into(),
             ..HeaderRules::default()
         },
         ..RuleOptions::default()
@@ -300,6 +301,8 @@ fn target_adds_its_mapping_of_headers() {
         .and_then(|rule| rule.spec.options.as_ref());
     let headers = &options.expect("options").headers;
     assert_eq!(headers.include, IncludeHeaders::X);
+    let sent = Vec::from_iter(headers.literal.keys().map(|name| &**name));
+    assert_eq!(sent, ["X-Old", "X-Team"]);
     let mapped = Vec::from_iter(headers.to_attributes.keys().map(|header| &**header));
     assert_eq!(mapped, ["X-Id", "X-New", "X-Team"]);
 }
