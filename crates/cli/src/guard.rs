@@ -77,7 +77,8 @@ impl GuardArgs {
         check_nodes_are_upgraded(&client)?;
         let duration = humantime::format_duration(Duration::from_secs(duration.as_secs()));
         let client = client.with_header(GUARD_HEADER, duration.to_string());
-        change(&client, out)?;
+        // A command that makes several revisions may fail after some of them.
+        let changed = change(&client, out);
         let revisions = client.guarded_revisions();
         for revision in &revisions {
             let text = format!(
@@ -85,6 +86,7 @@ impl GuardArgs {
             );
             tell(&common.output, &text, out)?;
         }
+        changed?;
         if !self.wait {
             return Ok(());
         }
@@ -190,7 +192,7 @@ pub(crate) fn check_passed(guards: &[Guard]) -> Result<(), CliError> {
     }
     if guards.iter().any(|guard| guard.state == "inconclusive") {
         return Err(CliError::incomplete(
-            "too few calls for a verdict, so the change stays unproven",
+            "the calls allow no verdict, so the change stays unproven",
             "make a test call now, and choose a longer guard or a busier hour next time",
         ));
     }

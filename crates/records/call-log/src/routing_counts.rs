@@ -112,7 +112,9 @@ impl RoutingCounter {
         let Some(call) = self.counted(record, is_identified) else {
             return;
         };
-        if reason == ReasonCode::NoRule {
+        // Anybody can offer media that a rule refuses, so the judge counts such calls only as far as good ones have stopped.
+        let is_of_media = [ReasonCode::NoCommonCodec, ReasonCode::NoCommonCrypto].contains(&reason);
+        if reason == ReasonCode::NoRule || (is_of_media && !is_identified) {
             return call.send(RoutingEvent::Unmatched(reason), sink);
         }
         call.send(RoutingEvent::Began, sink);
@@ -173,10 +175,11 @@ impl RoutingCounter {
     /// Forgets a call that has ended, or that goes on in another process.
     pub(crate) fn end(&mut self, record: &CallRecord, sink: &dyn RecordSink) {
         if let Some(mut call) = self.calls.remove(&record.id) {
-            call.fail(
-                record.failed_end().or(record.failure_after(call.hops)),
-                sink,
-            );
+            let failure = record.failed_end().or(record.failure_after(call.hops));
+            let cancelled = record
+                .reason
+                .filter(|reason| *reason == ReasonCode::Cancelled);
+            call.fail(failure.or(cancelled), sink);
             call.end_wait(sink);
         }
     }

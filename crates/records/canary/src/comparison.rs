@@ -2,6 +2,7 @@
 
 use tandem_model::{ObjectKey, ReasonCode, RoutingKey};
 
+use crate::Doubt;
 use crate::counts::{Count, Periods, Totals, reaches, split_latest};
 use crate::sample::{MIN_EVIDENCE, Sample};
 
@@ -104,6 +105,8 @@ pub(crate) struct Finding {
     pub(crate) after: Sample,
     pub(crate) reason: Option<ReasonCode>,
     pub(crate) evidence: f64,
+    pub(crate) excused: u64,
+    pub(crate) doubt: Option<Doubt>,
 }
 
 impl Finding {
@@ -152,9 +155,30 @@ impl Comparison<'_> {
         let finding = self.finding_against(whole, is_counted);
         let other =
             (!earlier.is_empty()).then(|| self.finding_against(&of_latest_revisions, is_counted));
-        other
-            .filter(|other| other.evidence > finding.evidence)
-            .unwrap_or(finding)
+        let all = self.finding_against(whole, &may_cause).after;
+        let excused = all.failed.saturating_sub(finding.after.failed);
+        let doubt = if 2 * excused > all.calls {
+            Some(Doubt::OtherCause)
+        } else {
+            self.has_more_abandoned().then_some(Doubt::Abandoned)
+        };
+        Finding {
+            excused,
+            doubt,
+            ..other
+                .filter(|other| other.evidence > finding.evidence)
+                .unwrap_or(finding)
+        }
+    }
+
+    /// Callers choose to hang up, so that undoes nothing. But it is the only sign of a rule at which nobody answers.
+    fn has_more_abandoned(&self) -> bool {
+        let abandoned = self.finding_against(&self.baseline.counts.before, |reason, key| {
+            reason == ReasonCode::Cancelled && !key.is_outbound
+        });
+        self.lost.is_none()
+            && abandoned.is_suspicious()
+            && has_risen(abandoned.before, abandoned.after, 1)
     }
 
     fn finding_against(
@@ -178,6 +202,8 @@ impl Comparison<'_> {
             after: after.sample(),
             reason: after.main_reason(),
             evidence: after.sample().evidence_of_rise(before.sample()),
+            excused: 0,
+            doubt: None,
         }
     }
 }

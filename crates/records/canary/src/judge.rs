@@ -11,9 +11,9 @@ use tandem_model::{
 
 use crate::comparison::{Comparison, Finding, Traffic};
 use crate::counts::{Counts, Periods};
-use crate::subject::{Subject, is_failure_of_rule};
+use crate::subject::{MEDIA, Subject, is_failure_of_rule};
 use crate::unmatched::Forecast;
-use crate::{GuardedRevision, Judgement, Verdict};
+use crate::{Doubt, GuardedRevision, Judgement, Verdict};
 
 /// A change is undone only if [`judge`] finds it worse again after this time. An outage shows first where most calls are,
 /// and the untouched objects need a moment to show it too.
@@ -79,6 +79,8 @@ pub fn judge(
         before: finding.before,
         after: finding.after,
         reason: finding.reason,
+        excused: finding.excused,
+        doubt: finding.doubt.filter(|_| verdict == Verdict::TooFewCalls),
         is_partial: counts.is_partial,
     }
 }
@@ -106,7 +108,9 @@ fn conclusion<'a>(
         };
         return Some((verdict, subject, finding));
     }
-    if let Some((subject, finding)) = strongest(&Finding::is_suspicious) {
+    if let Some((subject, finding)) =
+        strongest(&|finding| finding.is_suspicious() || finding.doubt.is_some())
+    {
         return Some((Verdict::TooFewCalls, subject, finding));
     }
     let (subject, busiest) = *findings
@@ -159,6 +163,9 @@ impl<'a> Calls<'a> {
                 successors = self.successors(&trunks, missing);
             }
         }
+        if missing > 0.0 && subject.may_break_media() {
+            lost = lost.or_else(|| self.forecast.lost_calls(&own.counts, missing, &MEDIA));
+        }
         // A small share of a split would vanish among the other calls of its rule.
         successors.extend(subject.new_targets.iter().map(|target| {
             let edge = [subject.key.clone(), target.clone()];
@@ -189,10 +196,16 @@ impl<'a> Calls<'a> {
                 affected,
                 lost: None,
             };
-            findings.push(comparison.finding(
+            let mut finding = comparison.finding(
                 |reason, _| is_failure_of_rule(reason),
                 |symptom| self.is_elsewhere(symptom, &comparison.affected),
-            ));
+            );
+            let target = comparison.affected.object;
+            let is_share = target.is_some_and(|target| subject.new_shares.contains(target));
+            if is_share && finding.after.calls < MIN_CALLS {
+                finding.doubt = Some(Doubt::QuietShare);
+            }
+            findings.push(finding);
         }
         findings
     }

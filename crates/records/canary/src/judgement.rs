@@ -30,6 +30,17 @@ pub enum Verdict {
     Worse,
 }
 
+/// Why calls that do not fail more often still do not prove a change fine.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Doubt {
+    /// A new share of a split has had too few calls.
+    QuietShare,
+    /// Most calls fail for another cause, which would hide a fault of the change.
+    OtherCause,
+    /// Clearly more callers hang up before the answer.
+    Abandoned,
+}
+
 /// A verdict with its statistics. It displays as a clause without personal data.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Judgement {
@@ -43,6 +54,10 @@ pub struct Judgement {
     pub after: Sample,
     /// The most frequent failure since the change.
     pub reason: Option<ReasonCode>,
+    /// The further failed calls, whose reason had begun before the change or hits untouched objects too.
+    pub excused: u64,
+    /// Only with [`Verdict::TooFewCalls`].
+    pub doubt: Option<Doubt>,
     /// Whether a node or a database has not answered.
     pub is_partial: bool,
 }
@@ -50,25 +65,42 @@ pub struct Judgement {
 impl fmt::Display for Judgement {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.verdict == Verdict::TooFewCalls {
-            formatter.write_str("too few calls for a verdict: ")?;
+            formatter.write_str(match self.doubt {
+                None => "too few calls for a verdict: ",
+                Some(Doubt::QuietShare) => "too few calls have reached a new share of the split: ",
+                Some(Doubt::OtherCause) => "too few calls succeed for a verdict: ",
+                Some(Doubt::Abandoned) => "more callers hang up before the answer: ",
+            })?;
         }
         let Some(object) = &self.object else {
             return formatter.write_str("no call is known to depend on the change");
         };
         let Self { before, after, .. } = self;
-        write!(
-            formatter,
-            "{} of {} calls of {object} have failed",
-            after.failed, after.calls
-        )?;
+        let Sample { calls, failed } = after;
+        if *calls == 0 {
+            write!(formatter, "there were none after the change of {object}")?;
+        } else {
+            write!(
+                formatter,
+                "{failed} of {calls} calls of {object} have failed"
+            )?;
+        }
         if let Some(reason) = self.reason {
             write!(formatter, ", mostly with {reason}")?;
         }
-        write!(
-            formatter,
-            ", against {} of {} before the change",
-            before.failed, before.calls
-        )?;
+        let Sample { calls, failed } = before;
+        match (calls, after.calls) {
+            (0, _) => formatter.write_str(", and it had no calls in the half hour before"),
+            (_, 0) => write!(formatter, ", against {calls} before it"),
+            (_, _) => write!(formatter, ", against {failed} of {calls} before the change"),
+        }?;
+        if self.excused > 0 {
+            let excused = self.excused;
+            write!(
+                formatter,
+                "; {excused} more failed as earlier or untouched calls did"
+            )?;
+        }
         if self.is_partial {
             formatter.write_str(" (not all nodes have answered)")?;
         }

@@ -13,5 +13,5 @@ mod unmatched;
 
 pub use counts::{Count, Counts};
 pub use judge::{CONFIRMATION_DELAY, judge};
-pub use judgement::{GuardedRevision, Judgement, Verdict};
+pub use judgement::{Doubt, GuardedRevision, Judgement, Verdict};
 pub use sample::Sample;

@@ -3,11 +3,14 @@
 //! Only these failures are compared. A busy callee, a lost node or a used-up quota is never among them, and the outage of a
 //! carrier is not held against a rule whose targets have stayed the same.
 
-use tandem_catalog::{Change, Object, ObjectId, ProjectCatalog, rule_targets};
+use tandem_catalog::{Change, Object, ObjectId, ProjectCatalog, rule_targets, written_targets};
 use tandem_model::{
     Blame, DispatchRuleSpec, Fallback, InboundTrunkSpec, ObjectKey, OutboundTrunkSpec, ProjectId,
-    ReasonCode, RouteSetSpec, RoutingKey, RuleDirection, attribute,
+    ReasonCode, Region, RouteSetSpec, RoutingKey, RuleDirection, attribute,
 };
+
+/// The failures of [`Cause::Media`].
+pub(crate) const MEDIA: [ReasonCode; 2] = [ReasonCode::NoCommonCodec, ReasonCode::NoCommonCrypto];
 
 /// The kind of setting that can make a call fail for a reason.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,10 +53,7 @@ impl Cause {
             || [R::BadRoomName, R::TranscriptionNotConfigured].contains(&reason);
         [
             (is_of_application, Self::Application),
-            (
-                [R::NoCommonCodec, R::NoCommonCrypto].contains(&reason),
-                Self::Media,
-            ),
+            (MEDIA.contains(&reason), Self::Media),
             (
                 CARRIER.contains(&reason) || reason.is_tls_cause(),
                 Self::Carrier,
@@ -78,6 +78,8 @@ pub(crate) struct Subject {
     pub(crate) has_new_scope: bool,
     /// The rules to which a rule did not lead before.
     pub(crate) new_targets: Vec<ObjectKey>,
+    /// The new targets that are shares of a split. The change is meant for their callers, so they must get some.
+    pub(crate) new_shares: Vec<ObjectKey>,
     /// For failures at the object itself.
     own_causes: Vec<Cause>,
     /// For failures at the objects to which it passes calls.
@@ -99,6 +101,7 @@ impl Subject {
             key: ObjectKey::new(change.id.as_str()),
             has_new_scope: false,
             new_targets: Vec::new(),
+            new_shares: Vec::new(),
             own_causes: Vec::new(),
             later_causes: Vec::new(),
             unchanged_targets: Vec::new(),
@@ -155,6 +158,10 @@ impl Subject {
             && !last.is_some_and(|last| self.unchanged_targets.contains(last))
     }
 
+    pub(crate) fn may_break_media(&self) -> bool {
+        self.own_causes.contains(&Cause::Media) || self.later_causes.contains(&Cause::Media)
+    }
+
     fn compare_rules(
         &mut self,
         before: &DispatchRuleSpec,
@@ -187,6 +194,11 @@ impl Subject {
         let former = targets(before);
         self.new_targets = targets(after);
         self.new_targets.retain(|target| !former.contains(target));
+        self.new_shares =
+            catalog.map_or_else(Vec::new, |catalog| new_shares(before, after, catalog));
+        self.new_targets.extend_from_slice(&self.new_shares);
+        self.new_targets.sort();
+        self.new_targets.dedup();
     }
 
     fn compare_inbound_trunks(&mut self, before: &InboundTrunkSpec, after: &InboundTrunkSpec) {
@@ -254,6 +266,37 @@ impl Subject {
             .map(|id| ObjectKey::new(id.as_str()))
             .collect();
     }
+}
+
+/// The rules to which a split now gives callers, in a region in which they got none.
+fn new_shares(
+    before: &DispatchRuleSpec,
+    after: &DispatchRuleSpec,
+    catalog: &ProjectCatalog,
+) -> Vec<ObjectKey> {
+    let key = |name: &str| Some(ObjectKey::new(catalog.target_rule(name).ok()?.id.as_str()));
+    let reached = |text: &str, region: Option<&Region>| match catalog.target_split(text) {
+        Some(split) => {
+            let shares = split.weights_in(region).into_iter();
+            Vec::from_iter(shares.filter_map(|(name, weight)| key(name).filter(|_| weight > 0)))
+        }
+        None => Vec::from_iter(key(text)),
+    };
+    let former = written_targets(before);
+    let mut shares = Vec::new();
+    for (exit, text) in written_targets(after) {
+        let Some(split) = catalog.target_split(&text) else {
+            continue;
+        };
+        let regions = split.regions();
+        for region in regions.iter().map(Some).chain([None]) {
+            let of_exit = former.iter().filter(|(other, _)| *other == exit);
+            let known = Vec::from_iter(of_exit.flat_map(|(_, text)| reached(text, region)));
+            let now = reached(&text, region).into_iter();
+            shares.extend(now.filter(|target| !known.contains(target)));
+        }
+    }
+    shares
 }
 
 /// Whether a setting of a rule can make a call fail for this reason.

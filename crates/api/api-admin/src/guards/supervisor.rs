@@ -151,7 +151,16 @@ impl GuardSupervisor {
             },
             Verdict::Fine | Verdict::TooFewCalls if now < guard.deadline() => return Ok(()),
             Verdict::Fine => plain(GuardOutcome::Passed),
-            Verdict::TooFewCalls => plain(GuardOutcome::Inconclusive),
+            Verdict::TooFewCalls => {
+                let whole = self.judge.judge_whole(change, guard.deadline()).await;
+                // Good calls of earlier hours do not clear recent failures.
+                let is_quiet = judgement.after.failed + judgement.excused == 0;
+                if is_quiet && whole.verdict == Verdict::Fine {
+                    verdict(GuardOutcome::Passed, &whole.to_string(), &whole)
+                } else {
+                    plain(GuardOutcome::Inconclusive)
+                }
+            }
         };
         self.end(guard, last).await
     }

@@ -40,22 +40,35 @@ impl CanaryJudge {
 
     /// A verdict of [`Verdict::Worse`] takes [`CONFIRMATION_DELAY`], because it must be reached twice.
     pub(crate) async fn judge(&self, guarded: &GuardedRevision, now: Timestamp) -> Judgement {
-        let first = self.judge_once(guarded, now).await;
+        let first = self.judge_once(guarded, now, Counts::WINDOW).await;
         if first.verdict != Verdict::Worse {
             return first;
         }
         tokio::time::sleep(CONFIRMATION_DELAY).await;
-        self.judge_once(guarded, tandem_telemetry::now()).await
+        self.judge_once(guarded, tandem_telemetry::now(), Counts::WINDOW)
+            .await
     }
 
-    async fn judge_once(&self, guarded: &GuardedRevision, now: Timestamp) -> Judgement {
+    /// Judges by all calls since the change, so that a long guard can pass although its last half hour was quiet.
+    pub(crate) async fn judge_whole(&self, guarded: &GuardedRevision, now: Timestamp) -> Judgement {
+        let age = now.abs_diff(guarded.changed_at);
+        self.judge_once(guarded, now, age.saturating_add(MAX_CLOCK_OFFSET))
+            .await
+    }
+
+    async fn judge_once(
+        &self,
+        guarded: &GuardedRevision,
+        now: Timestamp,
+        window: Duration,
+    ) -> Judgement {
         let projects = self.affected_projects(guarded);
         let changed_at = guarded.changed_at;
         let until_change =
             |length| changed_at.saturating_sub(length)..changed_at.saturating_add(MAX_CLOCK_OFFSET);
         let since_change = changed_at
             .saturating_sub(MAX_CLOCK_OFFSET)
-            .max(now.saturating_sub(Counts::WINDOW));
+            .max(now.saturating_sub(window));
         let (before, latest, after) = tokio::join!(
             self.read(projects, until_change(Counts::WINDOW), LONG_STEP),
             self.read(projects, until_change(Counts::LATEST), RoutingKey::STEP),

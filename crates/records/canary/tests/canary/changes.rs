@@ -51,6 +51,14 @@ pub(crate) fn of_rule() -> Change {
     change(rule(MAIN, &[]), Some(rule(MAIN, &[("team", "support")])))
 }
 
+pub(crate) fn of_media() -> Change {
+    let mut after = rule(MAIN, &[]);
+    if let Object::DispatchRule(rule) = &mut after {
+        Arc::make_mut(rule).spec.media_encryption = MediaEncryption::Require;
+    }
+    change(rule(MAIN, &[]), Some(after))
+}
+
 pub(crate) fn deleted_rule() -> Change {
     change(rule(MAIN, &[]), None)
 }
@@ -61,6 +69,15 @@ pub(crate) fn new_target() -> Change {
         rule(MAIN, &[]),
         Some(rule(MAIN, &[(attribute::ROUTE_FORWARD, &target)])),
     )
+}
+
+/// The split has named the canary before, but without a weight.
+pub(crate) fn new_share() -> Change {
+    let split = |weight| {
+        let target = format!("rule:{OTHER}=19,{CANARY}={weight}");
+        rule(MAIN, &[(attribute::ROUTE_FORWARD, &target)])
+    };
+    change(split(0), Some(split(1)))
 }
 
 pub(crate) fn of_addresses() -> Change {

@@ -1,6 +1,6 @@
 //! The changes that are undone, how soon, and the failures that undo nothing.
 
-use tandem_canary::{Judgement, Verdict};
+use tandem_canary::{Doubt, Judgement, Verdict};
 use tandem_catalog::Change;
 use tandem_model::{ObjectKey, ReasonCode, Revision, RoutingEvent, RoutingKey};
 
@@ -35,6 +35,19 @@ fn assert_kept(change: fn() -> Change, traffic: &[Calls], verdict: Verdict) {
     for seed in 0..SEEDS {
         let (_, judgement) = run(change(), traffic, -60..90, seed);
         assert_eq!(judgement.verdict, verdict, "seed {seed}: {judgement}");
+    }
+}
+
+#[track_caller]
+fn assert_doubted(change: fn() -> Change, traffic: &[Calls], doubt: Doubt) {
+    for seed in 0..SEEDS {
+        let (_, judgement) = run(change(), traffic, -60..90, seed);
+        let expected = (Verdict::TooFewCalls, Some(doubt));
+        assert_eq!(
+            (judgement.verdict, judgement.doubt),
+            expected,
+            "seed {seed}: {judgement}"
+        );
     }
 }
 
@@ -113,6 +126,37 @@ fn broken_share_of_one_in_twenty_is_undone() {
         share.failing(1.0, reason, 0, AFTER),
     ];
     assert_undone(changes::new_target, &traffic, 30, reason);
+    assert_undone(changes::new_share, &traffic, 30, reason);
+}
+
+#[test]
+fn new_share_passes_only_by_its_own_calls() {
+    assert_doubted(changes::new_share, &[main_rule()], Doubt::QuietShare);
+    let share =
+        Calls::new(&[CARRIER, MAIN, CANARY], 1.0, AFTER).counted_as(RoutingEvent::Continued);
+    assert_kept(changes::new_share, &[main_rule(), share], Verdict::Fine);
+}
+
+#[test]
+fn rule_at_which_nobody_answers_does_not_pass() {
+    let hanging_up =
+        |share, during| [main_rule().failing(share, ReasonCode::Cancelled, 10, during)];
+    assert_doubted(changes::of_rule, &hanging_up(1.0, AFTER), Doubt::Abandoned);
+    assert_kept(changes::of_rule, &hanging_up(0.3, ALWAYS), Verdict::Fine);
+}
+
+#[test]
+fn refused_codecs_of_an_open_trunk_count_only_if_good_calls_stop() {
+    let reason = ReasonCode::NoCommonCodec;
+    let refused =
+        Calls::new(&[CARRIER, MAIN], 20.0, AFTER).counted_as(RoutingEvent::Unmatched(reason));
+    assert_kept(
+        changes::of_media,
+        &[main_rule(), refused.clone()],
+        Verdict::Fine,
+    );
+    let stopped = Calls::new(&[CARRIER, MAIN], 20.0, BEFORE);
+    assert_undone(changes::of_media, &[stopped, refused], 12, reason);
 }
 
 #[test]
@@ -130,12 +174,20 @@ fn same_mistake_is_undone_again() {
 fn failure_that_began_before_undoes_nothing() {
     for since in [-2, -30, -600] {
         let failing = main_rule().failing(1.0, ReasonCode::VoiceUrlFailed, 6, since..i64::MAX);
-        assert_kept(changes::of_rule, &[failing], Verdict::Fine);
-        assert_kept(
-            changes::of_rule,
-            &[main_rule().waiting(180, since..i64::MAX)],
-            Verdict::Fine,
-        );
+        assert_doubted(changes::of_rule, &[failing], Doubt::OtherCause);
+    }
+    let waiting = |since| [main_rule().waiting(180, since..i64::MAX)];
+    assert_doubted(changes::of_rule, &waiting(-2), Doubt::OtherCause);
+    // These callers have queued for a while.
+    for since in [-30, -600] {
+        for seed in 0..SEEDS {
+            let (_, judgement) = run(changes::of_rule(), &waiting(since), -60..90, seed);
+            assert_ne!(
+                judgement.verdict,
+                Verdict::Worse,
+                "seed {seed}: {judgement}"
+            );
+        }
     }
 }
 
@@ -143,7 +195,7 @@ fn failure_that_began_before_undoes_nothing() {
 fn failure_that_also_hits_untouched_rules_undoes_nothing() {
     let other = Calls::new(&[CARRIER, OTHER], 2.0, ALWAYS);
     let traffic = [main_rule(), other].map(|calls| calls.waiting(180, 20..i64::MAX));
-    assert_kept(changes::of_rule, &traffic, Verdict::Fine);
+    assert_doubted(changes::of_rule, &traffic, Doubt::OtherCause);
 }
 
 #[test]
