@@ -8,7 +8,9 @@ use super::server::Server;
 use super::{explain, invite, rule, start};
 use crate::agents::listed;
 use crate::commands::User;
+use crate::failover::expect_copies;
 use crate::reason;
+use crate::support::Node;
 
 #[test]
 fn refusal_at_once_and_in_place_of_an_answer() {
@@ -44,6 +46,26 @@ fn each_call_gets_one_of_the_weighted_agents() {
     let jobs = listed(node.http, "jobs", phones.len());
     let agents: BTreeSet<_> = jobs.iter().map(|job| job["agent_name"].as_str()).collect();
     assert_eq!(agents, [Some("new"), Some("old")].into());
+}
+
+#[test]
+fn resumed_call_keeps_its_agent() {
+    let data = tempfile::tempdir().expect("a folder");
+    let node = start(data.path(), &rule(&[("agents", "old=1,new=0")]));
+    let mut anna = invite(&node, "anna", "");
+    anna.answered(1);
+    expect_copies(node.http, "owner", 1);
+    // The next process would choose the other agent, as one of another release may.
+    let id = explain(&node, &anna)["rule_id"].take();
+    let update = json!({"attributes": {"tandem.route.agents": "old=0,new=1"}});
+    let request = json!({"sip_dispatch_rule_id": id, "update": update});
+    node.sip_api("UpdateSIPDispatchRule", &request);
+
+    drop(node);
+    let node = Node::start(data.path(), &[]);
+    anna.follow_reinvite();
+
+    assert_eq!(listed(node.http, "jobs", 1)[0]["agent_name"], "old");
 }
 
 fn with_attributes(number: &str, attributes: &Value) -> Value {
