@@ -335,7 +335,7 @@ fn rules_show_their_exits() {
     let answers = [json!({"groups": [{"key": "SDR_1", "ended_here": "1", "exits": exits}]})];
     let table = Ran::with("stats --by rule", &answers);
     assert!(
-        table.lines()[1].ends_with("7 key-1 to sales, 2 closed"),
+        table.printed.contains("SDR_1  key-1    7      sales"),
         "{}",
         table.printed
     );

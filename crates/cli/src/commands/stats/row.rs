@@ -178,7 +178,7 @@ impl Row {
     }
 
     /// Such as `12 key-1 to sales, 3 closed`.
-    pub(super) fn exits_text(&self) -> String {
+    fn exits_text(&self) -> String {
         Vec::from_iter(self.exits.iter().map(Exit::text)).join(", ")
     }
 

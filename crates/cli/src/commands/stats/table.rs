@@ -1,6 +1,6 @@
 //! The statistics as a table for people.
 
-use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse};
+use tandem_wire::admin::{GetCallStatsRequest, GetCallStatsResponse, RuleExitStats};
 
 use super::row::Row;
 use crate::output::Output;
@@ -44,8 +44,24 @@ const APPLICATION: &[Column<Row>] = &[
     ("APPLICATION", |row| Cell::text(&row.application)),
 ];
 
-/// Groups by rule have this too, if calls have left one.
-const EXITS: Column<Row> = ("LEFT BY", |row| Cell::text(&row.exits_text()));
+/// One way by which calls have left a rule.
+struct ExitRow {
+    rule: String,
+    stats: RuleExitStats,
+}
+
+/// A table of their own, because a menu has more exits than fit into a cell.
+const EXITS: &[Column<ExitRow>] = &[
+    ("RULE", |row| Cell::text(&row.rule)),
+    ("LEFT BY", |row| Cell::text(&row.stats.exit)),
+    ("CALLS", |row| Cell::text(&row.stats.calls)),
+    ("TO RULE", |row| {
+        Cell::text(name_or_id(
+            &row.stats.next_rule_name,
+            &row.stats.next_rule_id,
+        ))
+    }),
+];
 
 /// A period with a failover has these too.
 const FAILOVER: &[Column<Row>] = &[
@@ -69,17 +85,18 @@ pub(super) fn render(
     if rows.iter().any(|row| row.moved_calls + row.lost_calls > 0) {
         columns.extend(FAILOVER);
     }
-    let has_exits = stats.groups.iter().any(|group| !group.exits.is_empty());
-    if has_exits && request.step_seconds == 0 {
-        columns.push(EXITS);
+    let mut table = output.table(&columns, WIDE, &rows);
+    let exits = exit_rows(stats);
+    if !exits.is_empty() {
+        table += "\n";
+        table += &output.table(EXITS, &[], &exits);
     }
-    let table = output.table(&columns, WIDE, &rows);
     let mut text = format!(
         "{table}\nEnded calls that began from {} until {}.\n",
         plain(&stats.since),
         plain(&stats.until)
     );
-    if has_exits {
+    if !exits.is_empty() {
         text += "A call counts at each rule that it has reached, and once in the total.\n";
     }
     if let Some(left_out) = left_out(stats) {
@@ -128,6 +145,20 @@ fn rows(request: &GetCallStatsRequest, stats: &GetCallStatsResponse) -> Vec<Row>
         rows.push(total);
     }
     rows
+}
+
+fn exit_rows(stats: &GetCallStatsResponse) -> Vec<ExitRow> {
+    let rows = stats.groups.iter().flat_map(|group| {
+        group.exits.iter().map(|exit| ExitRow {
+            rule: name_or_id(&group.name, &group.key).to_owned(),
+            stats: exit.clone(),
+        })
+    });
+    rows.collect()
+}
+
+fn name_or_id<'a>(name: &'a str, id: &'a str) -> &'a str {
+    if name.is_empty() { id } else { name }
 }
 
 fn title(by: &str) -> &'static str {
