@@ -9,6 +9,7 @@ use tandem_test_kit::{Phone, until};
 use super::names::errors;
 use super::{User, text};
 use crate::explain::CallProbe;
+use crate::support::token_for_room;
 
 const NUMBER: &str = "+4930100";
 
@@ -138,7 +139,9 @@ fn target_maps_headers_to_attributes() {
         let attributes = until("the caller has the attribute of the target", || {
             let call = admin(&user, "Explain", &json!({"call_id": anna.call_id()}));
             let path = "/twirp/livekit.RoomService/ListParticipants";
-            let (_, list) = user.node.post(path, &json!({"room": call["room_name"]}));
+            let room = text(&call, "room_name");
+            let bearer = format!("Bearer {}", token_for_room(room));
+            let (_, list) = user.node.post_as(&bearer, path, &json!({"room": room}));
             Some(list["participants"][0]["attributes"].clone()).filter(|all| all["case"] == "new")
         });
         assert_eq!(attributes["id"], "7");
