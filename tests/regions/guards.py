@@ -3,6 +3,7 @@ import contextlib
 import hashlib
 import http.server
 import itertools
+import json
 import re
 import socket
 import subprocess
@@ -195,6 +196,11 @@ def guard_outlives_its_leader():
     return f"undone after {undo_seconds('deleted_rule', kills_leader=True):.1f} s"
 
 
+def reaches(node, rule_id, caller, source):
+    explanation = node.api("Admin/Explain", {"from": caller, "to": NUMBER, "source": source})
+    return explanation["path"][-1]["next_rule_id"] == rule_id
+
+
 def broken_share_is_undone():
     with office() as site:
         node = site.world.leader()
@@ -207,10 +213,12 @@ def broken_share_is_undone():
         site.await_good_calls(CALLS_PER_SECOND * (RING_SECONDS + 1))
 
         failed = [caller for caller, is_answered in site.calls if not is_answered]
+        # The dry runs need the split again, and no more calls must meet it.
+        site.is_open = False
+        broken = json.loads(node.run("rule", "get", "v2", "--json"))["sip_dispatch_rule_id"]
         node.run("rule", "update", "desk", "--rule", "v1=19,v2=1")
-        for caller in failed:
-            path = node.run("explain", "--from", caller, "--to", NUMBER, "--source", site.carrier.ip)
-            assert "recepionist" in path, f"{caller} has failed outside the share:\n{path}"
+        share = {caller for caller, _ in list(site.calls) if reaches(node, broken, caller, site.carrier.ip)}
+        assert share.issuperset(failed) and len(share) < len(site.calls) / 10, (share, failed)
         return f"undone after {seconds:.1f} s; {len(failed)} of {len(site.calls)} calls have failed, all in the share"
 
 

@@ -122,6 +122,22 @@ impl Grpc {
         })
     }
 
+    /// Streams bypass the dispatcher, which refuses a guard for all other reads.
+    fn stream_context<T>(
+        &self,
+        request: &tonic::Request<T>,
+        route: &str,
+    ) -> Result<Context, Status> {
+        let context = self.context(request, route)?;
+        if context.guard.is_some() {
+            let text = format!(
+                "a stream changes no routing, so it cannot have a guard: leave out {GUARD}"
+            );
+            return Err(ApiError::invalid(text).with("field", GUARD).into());
+        }
+        Ok(context)
+    }
+
     async fn unary(
         &self,
         entry: Entry,
@@ -149,7 +165,7 @@ impl Grpc {
     }
 
     fn watch(&self, request: tonic::Request<Bytes>) -> Result<Response<Changes>, Status> {
-        let context = self.context(&request, WATCH)?;
+        let context = self.stream_context(&request, WATCH)?;
         let request = admin_wire::WatchRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
         let codes = Codes::new(WATCH, &context.caller);
@@ -159,7 +175,7 @@ impl Grpc {
     }
 
     fn watch_calls(&self, request: tonic::Request<Bytes>) -> Result<Response<Messages>, Status> {
-        let context = self.context(&request, WATCH_CALLS)?;
+        let context = self.stream_context(&request, WATCH_CALLS)?;
         let request = admin_wire::WatchCallsRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
         let codes = Codes::new(WATCH_CALLS, &context.caller);
@@ -170,7 +186,7 @@ impl Grpc {
     }
 
     fn watch_gateways(&self, request: tonic::Request<Bytes>) -> Result<Response<Messages>, Status> {
-        let context = self.context(&request, WATCH_GATEWAYS)?;
+        let context = self.stream_context(&request, WATCH_GATEWAYS)?;
         let request = admin_wire::WatchGatewaysRequest::decode(request.into_inner())
             .map_err(|error| ApiError::new(Code::Malformed, error.to_string()))?;
         let codes = Codes::new(WATCH_GATEWAYS, &context.caller);

@@ -70,6 +70,18 @@ async fn trunk_revisions() {
         .await
         .expect_err("moved on");
     assert_eq!(refused.code(), Code::Aborted);
+    let mut guarded = signed(create("+2"));
+    guarded
+        .metadata_mut()
+        .insert("tandem-guard", "10m".parse().expect("ASCII"));
+    let created = client
+        .create_sip_inbound_trunk(guarded)
+        .await
+        .expect("created");
+    assert_eq!(
+        created.metadata().get("tandem-guard").expect("a guard"),
+        "2"
+    );
     servers.stop().await;
 }
 
