@@ -41,8 +41,8 @@ fn sides(routing: &Routing, region: &str) -> Vec<String> {
 #[track_caller]
 fn assert_share(sides: &[String], name: &str, percent: usize) {
     let count = sides.iter().filter(|side| *side == name).count();
-    println!("{name} gets {count} of {}", sides.len());
-    assert!(count.abs_diff(percent * sides.len() / 100) <= sides.len() / 50);
+    let error = count.abs_diff(percent * sides.len() / 100);
+    assert!(error <= sides.len() / 50, "{name} gets {count}");
 }
 
 fn caller(number: &str) -> SplitCall<'_> {
