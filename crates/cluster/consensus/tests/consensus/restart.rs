@@ -329,7 +329,7 @@ fn policy_test(pin: PinInput) -> PolicyTest {
         is_private: false,
         at: Some(Timestamp { unix_nanos: 7 }),
         keys: "1".into(),
-        region: tandem_model::Region::try_new("eu").ok(),
+        region: Region::try_new("eu").ok(),
         expect: Expectation {
             verdict: "enter".into(),
             status: Some(200),
