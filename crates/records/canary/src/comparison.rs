@@ -157,7 +157,9 @@ impl Comparison<'_> {
             (!earlier.is_empty()).then(|| self.finding_against(&of_latest_revisions, is_counted));
         let all = self.finding_against(whole, &may_cause).after;
         let excused = all.failed.saturating_sub(finding.after.failed);
-        let doubt = if 2 * excused > all.calls {
+        // A failure as old as the baseline shows no rise, and so is not among the excused ones.
+        let has_always_failed = finding.before.share() > 0.5 && all.share() > 0.5;
+        let doubt = if 2 * excused > all.calls || has_always_failed {
             Some(Doubt::OtherCause)
         } else {
             self.has_more_abandoned().then_some(Doubt::Abandoned)
