@@ -18,6 +18,7 @@ mod decide;
 mod delta_chains;
 mod draft;
 mod event;
+mod guard;
 mod guards;
 mod hash_index;
 mod home_country;
@@ -73,9 +74,10 @@ pub use decide::{
 pub use delta_chains::DeltaChains;
 pub use draft::Draft;
 pub use event::{Envelope, Event, ProjectEvent};
-pub use guards::{
-    Guard, GuardCalls, GuardConclusion, GuardEvent, GuardOutcome, GuardTerms, GuardVerdict, Guards,
+pub use guard::{
+    Guard, GuardCalls, GuardConclusion, GuardEvent, GuardOutcome, GuardTerms, GuardVerdict,
 };
+pub use guards::Guards;
 pub use list_change::ListChange;
 pub use listed_numbers::{ListedNumbers, Listing};
 pub use log_usage::{DailyWrites, LogUsage};
