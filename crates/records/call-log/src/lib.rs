@@ -22,8 +22,8 @@ pub mod trunks;
 pub use application::ApplicationRecord;
 pub use carrier_check::CarrierCheck;
 pub use details::{
-    CallDetails, CallerId, DialAttempt, Impairment, QualitySample, RouteRecord, RuleFailure, SentQuality,
-    TransferRecord,
+    CallDetails, CallerId, DialAttempt, Impairment, QualitySample, RouteRecord, RuleFailure,
+    SentQuality, TransferRecord,
 };
 pub use events::{CallEvent, CallObserver, LockoutEvent, MoveStep, TransferStep};
 pub use log::{CallLog, ENDED_CALLS, REFUSED_CALLS, RecordPin};
