@@ -176,10 +176,10 @@ impl RoutingCounter {
     pub(crate) fn end(&mut self, record: &CallRecord, sink: &dyn RecordSink) {
         if let Some(mut call) = self.calls.remove(&record.id) {
             let failure = record.failed_end().or(record.failure_after(call.hops));
-            let cancelled = record
-                .reason
-                .filter(|reason| *reason == ReasonCode::Cancelled);
-            call.fail(failure.or(cancelled), sink);
+            let unanswered = record.reason.filter(|reason| {
+                [ReasonCode::Cancelled, ReasonCode::NotRegistered].contains(reason)
+            });
+            call.fail(failure.or(unanswered), sink);
             call.end_wait(sink);
         }
     }

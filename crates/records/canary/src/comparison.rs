@@ -5,6 +5,7 @@ use tandem_model::{ObjectKey, ReasonCode, RoutingKey};
 use crate::Doubt;
 use crate::counts::{Count, Periods, Totals, reaches, split_latest};
 use crate::sample::{MIN_EVIDENCE, Sample};
+use crate::subject::is_failure_of_rule;
 
 /// Fewer failures may be those of one caller who tries again.
 const MIN_FAILURES: u64 = 10;
@@ -144,7 +145,7 @@ impl Comparison<'_> {
                     .iter()
                     .any(|symptom| is_same_symptom(reason, *symptom))
         };
-        // The whole baseline may have the failures of an earlier change that was undone.
+        // The whole baseline may have the failures of an earlier change that was undone by hand.
         let whole = &self.baseline.counts.before;
         let (of_latest_revisions, earlier) = split_latest(
             whole,
@@ -155,14 +156,18 @@ impl Comparison<'_> {
         let finding = self.finding_against(whole, is_counted);
         let other =
             (!earlier.is_empty()).then(|| self.finding_against(&of_latest_revisions, is_counted));
-        let all = self.finding_against(whole, &may_cause).after;
+        let all = self
+            .finding_against(whole, |reason, key| {
+                may_cause(reason, key) || is_failure_of_rule(reason)
+            })
+            .after;
         let excused = all.failed.saturating_sub(finding.after.failed);
         // A failure as old as the baseline shows no rise, and so is not among the excused ones.
         let has_always_failed = finding.before.share() > 0.5 && all.share() > 0.5;
         let doubt = if 2 * excused > all.calls || has_always_failed {
             Some(Doubt::OtherCause)
         } else {
-            self.has_more_abandoned().then_some(Doubt::Abandoned)
+            self.has_more_unanswered().then_some(Doubt::Unanswered)
         };
         Finding {
             excused,
@@ -173,14 +178,14 @@ impl Comparison<'_> {
         }
     }
 
-    /// Callers choose to hang up, so that undoes nothing. But it is the only sign of a rule at which nobody answers.
-    fn has_more_abandoned(&self) -> bool {
-        let abandoned = self.finding_against(&self.baseline.counts.before, |reason, key| {
-            reason == ReasonCode::Cancelled && !key.is_outbound
+    /// Callers hang up and phones go offline by themselves, so that undoes nothing. But it is the only sign of a rule at which nobody answers.
+    fn has_more_unanswered(&self) -> bool {
+        let unanswered = self.finding_against(&self.baseline.counts.before, |reason, key| {
+            [ReasonCode::Cancelled, ReasonCode::NotRegistered].contains(&reason) && !key.is_outbound
         });
         self.lost.is_none()
-            && abandoned.is_suspicious()
-            && has_risen(abandoned.before, abandoned.after, 1)
+            && unanswered.is_suspicious()
+            && has_risen(unanswered.before, unanswered.after, 1)
     }
 
     fn finding_against(

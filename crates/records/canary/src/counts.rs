@@ -1,6 +1,7 @@
 //! The routing counts around a change, and their sums.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use tandem_model::{
@@ -31,6 +32,9 @@ pub struct Counts {
     pub latest: Vec<Count>,
     /// The time since the change, but at most the last [`Self::WINDOW`], in steps of any length.
     pub after: Vec<Count>,
+    /// The revisions during which a change was in force that its guard has undone. Their failures are explained, so they
+    /// must not excuse the next mistake.
+    pub undone: Vec<Range<Revision>>,
     /// Whether a node or a database has not answered.
     pub is_partial: bool,
 }
@@ -55,9 +59,13 @@ impl<'a> Periods<'a> {
         let is_before = |count: &&Count| count.key.revision < revision;
         // A source that has become known only since the change may have come to provoke its undo.
         let is_after = |count: &&Count| !is_before(count) && count.key.known_since < revision;
+        let is_baseline = |count: &&Count| {
+            let is_undone = |undone: &Range<Revision>| undone.contains(&count.key.revision);
+            is_before(count) && (reaches(&count.key, None) || !counts.undone.iter().any(is_undone))
+        };
         Self {
-            before: counts.before.iter().filter(is_before).collect(),
-            latest: counts.latest.iter().filter(is_before).collect(),
+            before: counts.before.iter().filter(is_baseline).collect(),
+            latest: counts.latest.iter().filter(is_baseline).collect(),
             after: counts.after.iter().filter(is_after).collect(),
         }
     }

@@ -186,7 +186,9 @@ impl<'a> Calls<'a> {
             affected: own,
             lost,
         };
-        let may_cause = |reason, key: &RoutingKey| subject.may_cause(reason, key);
+        let may_cause = |reason, key: &RoutingKey| {
+            subject.may_cause(reason, key) && !self.ends_at_later_change(key)
+        };
         let mut findings = vec![of_own.finding(may_cause, |symptom| {
             self.is_elsewhere(symptom, &of_own.affected)
         })];
@@ -197,7 +199,7 @@ impl<'a> Calls<'a> {
                 lost: None,
             };
             let mut finding = comparison.finding(
-                |reason, _| is_failure_of_rule(reason),
+                |reason, key| is_failure_of_rule(reason) && !self.ends_at_later_change(key),
                 |symptom| self.is_elsewhere(symptom, &comparison.affected),
             );
             let target = comparison.affected.object;
@@ -208,6 +210,13 @@ impl<'a> Calls<'a> {
             findings.push(finding);
         }
         findings
+    }
+
+    /// A failure at an object that a later revision has changed is that revision's, and an undo would not mend it.
+    fn ends_at_later_change(&self, key: &RoutingKey) -> bool {
+        key.route.last().is_some_and(|last| {
+            self.subjects.iter().all(|subject| subject.key != *last) && self.has_changed_since(last)
+        })
     }
 
     /// Whether a symptom has also risen among untouched calls other than the `affected` ones.

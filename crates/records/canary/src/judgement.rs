@@ -37,8 +37,8 @@ pub enum Doubt {
     QuietShare,
     /// Most calls fail for another cause, which would hide a fault of the change.
     OtherCause,
-    /// Clearly more callers hang up before the answer.
-    Abandoned,
+    /// Clearly more callers hang up before the answer, or find no registered phone.
+    Unanswered,
 }
 
 /// A verdict with its statistics. It displays as a clause without personal data.
@@ -54,7 +54,7 @@ pub struct Judgement {
     pub after: Sample,
     /// The most frequent failure since the change.
     pub reason: Option<ReasonCode>,
-    /// The further failed calls, whose reason had begun before the change or hits untouched objects too.
+    /// The further failed calls, whose reason is not the change's: it had begun before, for example.
     pub excused: u64,
     /// Only with [`Verdict::TooFewCalls`].
     pub doubt: Option<Doubt>,
@@ -69,7 +69,7 @@ impl fmt::Display for Judgement {
                 None => "too few calls for a verdict: ",
                 Some(Doubt::QuietShare) => "too few calls have reached a new share of the split: ",
                 Some(Doubt::OtherCause) => "too few calls succeed for a verdict: ",
-                Some(Doubt::Abandoned) => "more callers hang up before the answer: ",
+                Some(Doubt::Unanswered) => "more calls end without an answer: ",
             })?;
         }
         let Some(object) = &self.object else {
@@ -78,7 +78,7 @@ impl fmt::Display for Judgement {
         let Self { before, after, .. } = self;
         let Sample { calls, failed } = after;
         if *calls == 0 {
-            write!(formatter, "there were none after the change of {object}")?;
+            write!(formatter, "no call has passed {object} since the change")?;
         } else {
             write!(
                 formatter,
@@ -96,10 +96,7 @@ impl fmt::Display for Judgement {
         }?;
         if self.excused > 0 {
             let excused = self.excused;
-            write!(
-                formatter,
-                "; {excused} more failed as earlier or untouched calls did"
-            )?;
+            write!(formatter, "; {excused} more have failed for other causes")?;
         }
         if self.is_partial {
             formatter.write_str(" (not all nodes have answered)")?;

@@ -182,6 +182,12 @@ impl Subject {
         ]);
         if has_new_exits {
             self.later_causes = Cause::OF_RULE.into();
+        } else if [attribute::ROUTE_URL, attribute::VOICE_URL]
+            .into_iter()
+            .any(|name| before.attributes.get(name) != after.attributes.get(name))
+        {
+            // Another application may send calls to other rules.
+            self.later_causes = vec![Cause::Application];
         }
         let targets = |spec| {
             let rules = rule_targets(spec).into_iter().filter_map(|(_, name)| {

@@ -10,7 +10,7 @@ use tandem_call_store::{CallStore, Dimension, RecordPeers, Stats};
 use tandem_canary::{
     CONFIRMATION_DELAY, Count, Counts, GuardedRevision, Judgement, Verdict, judge,
 };
-use tandem_catalog::ObjectId;
+use tandem_catalog::{GuardOutcome, ObjectId};
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ProjectId, ProjectScope, RoutingKey, Timestamp};
 use tandem_wire::internal::StatsRequest;
@@ -78,13 +78,24 @@ impl CanaryJudge {
                 LONG_STEP
             ),
         );
+        let catalog = self.plane.cluster_catalog();
+        let undone = catalog.guards().iter().filter_map(|guard| {
+            let end = guard.conclusion.as_ref()?;
+            let is_own = guarded
+                .changes
+                .iter()
+                .any(|(project, _)| *project == guard.project);
+            (is_own && end.verdict.outcome == GuardOutcome::Undone)
+                .then_some(guard.revision..end.revision)
+        });
         let counts = Counts {
+            undone: undone.collect(),
             is_partial: before.is_partial || latest.is_partial || after.is_partial,
             before: before.counts,
             latest: latest.counts,
             after: after.counts,
         };
-        judge(guarded, &counts, &self.plane.cluster_catalog(), now)
+        judge(guarded, &counts, &catalog, now)
     }
 
     /// The operator's trunks may be lent, and then carry the calls of other projects.

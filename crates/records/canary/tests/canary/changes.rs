@@ -6,13 +6,15 @@ use tandem_catalog::{Change, Object};
 use tandem_model::{
     AllowedAddress, Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, InboundTrunk,
     InboundTrunkSpec, MediaEncryption, OutboundTrunk, OutboundTrunkSpec, RoomOptions, RuleKind,
-    RuleScope, Stamps, TrunkId, attribute,
+    RuleScope, Stamps, Timestamp, TrunkId, attribute,
 };
 
 pub(crate) const CARRIER: &str = "ST_in";
 pub(crate) const MAIN: &str = "SDR_main";
 pub(crate) const OTHER: &str = "SDR_other";
 pub(crate) const CANARY: &str = "SDR_canary";
+/// A rule that is changed after the guarded revision.
+pub(crate) const EDITED: &str = "SDR_edited";
 pub(crate) const OUT: &str = "ST_out";
 pub(crate) const OTHER_OUT: &str = "ST_other_out";
 
@@ -42,6 +44,14 @@ pub(crate) fn rule(id: &str, attributes: &[(&str, &str)]) -> Object {
     }))
 }
 
+pub(crate) fn edited_rule(at: Timestamp) -> Object {
+    let mut edited = rule(EDITED, &[]);
+    if let Object::DispatchRule(rule) = &mut edited {
+        Arc::make_mut(rule).stamps.updated_at = at;
+    }
+    edited
+}
+
 fn change(before: Object, after: Option<Object>) -> Change {
     Change::new(Some(before), after).expect("it has a state")
 }
@@ -57,6 +67,14 @@ pub(crate) fn of_media() -> Change {
         Arc::make_mut(rule).spec.media_encryption = MediaEncryption::Require;
     }
     change(rule(MAIN, &[]), Some(after))
+}
+
+pub(crate) fn of_callback() -> Change {
+    let asking = |url| rule(MAIN, &[(attribute::ROUTE_URL, url)]);
+    change(
+        asking("https://example.com/old"),
+        Some(asking("https://example.com/new")),
+    )
 }
 
 pub(crate) fn deleted_rule() -> Change {

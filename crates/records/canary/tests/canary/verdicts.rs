@@ -4,8 +4,8 @@ use tandem_canary::{Doubt, Judgement, Verdict};
 use tandem_catalog::Change;
 use tandem_model::{ObjectKey, ReasonCode, Revision, RoutingEvent, RoutingKey};
 
-use crate::changes::{self, CANARY, CARRIER, MAIN, OTHER, OTHER_OUT, OUT};
-use crate::world::{AFTER, ALWAYS, BEFORE, Calls, GUARDED, run};
+use crate::changes::{self, CANARY, CARRIER, EDITED, MAIN, OTHER, OTHER_OUT, OUT};
+use crate::world::{AFTER, ALWAYS, BEFORE, Calls, GUARDED, UNDONE, run};
 
 const SEEDS: u64 = 20;
 
@@ -141,7 +141,9 @@ fn new_share_passes_only_by_its_own_calls() {
 fn rule_at_which_nobody_answers_does_not_pass() {
     let hanging_up =
         |share, during| [main_rule().failing(share, ReasonCode::Cancelled, 10, during)];
-    assert_doubted(changes::of_rule, &hanging_up(1.0, AFTER), Doubt::Abandoned);
+    assert_doubted(changes::of_rule, &hanging_up(1.0, AFTER), Doubt::Unanswered);
+    let offline = main_rule().failing(1.0, ReasonCode::NotRegistered, 0, AFTER);
+    assert_doubted(changes::of_rule, &[offline], Doubt::Unanswered);
     assert_kept(changes::of_rule, &hanging_up(0.3, ALWAYS), Verdict::Fine);
 }
 
@@ -168,6 +170,32 @@ fn same_mistake_is_undone_again() {
         Calls::new(&[CARRIER, MAIN], 20.0, -4..60).waiting(180, AFTER),
     ];
     assert_undone(changes::of_rule, &traffic, 12, ReasonCode::NoAgentWorker);
+}
+
+#[test]
+fn mistake_right_after_an_undo_is_undone() {
+    let reason = ReasonCode::VoiceUrlFailed;
+    let mut earlier = Calls::new(&[CARRIER, MAIN], 20.0, BEFORE).failing(1.0, reason, 0, -14..0);
+    earlier.revision = UNDONE;
+    let next = Calls::new(&[CARRIER, MAIN], 20.0, AFTER).failing(1.0, reason, 0, AFTER);
+    assert_undone(changes::of_rule, &[earlier, next], 12, reason);
+}
+
+#[test]
+fn failure_at_a_later_rule_counts_only_for_the_change_that_can_cause_it() {
+    let reason = ReasonCode::WaitTimeout;
+    let failing_at = |target| {
+        let onward = Calls::new(&[CARRIER, MAIN, target], 20.0, AFTER);
+        [
+            main_rule(),
+            onward
+                .counted_as(RoutingEvent::Continued)
+                .failing(1.0, reason, 0, AFTER),
+        ]
+    };
+    assert_undone(changes::of_callback, &failing_at(OTHER), 12, reason);
+    assert_doubted(changes::of_callback, &failing_at(EDITED), Doubt::OtherCause);
+    assert_doubted(changes::of_rule, &failing_at(OTHER), Doubt::OtherCause);
 }
 
 #[test]

@@ -15,6 +15,8 @@ use crate::changes::{self, CANARY, MAIN, OTHER};
 
 const STEP: i64 = RoutingKey::STEP.as_secs() as i64;
 pub(crate) const GUARDED: Revision = Revision(9);
+/// An earlier change that its guard has undone.
+pub(crate) const UNDONE: Revision = Revision(5);
 /// All times are seconds since the change.
 pub(crate) const ALWAYS: Range<i64> = i64::MIN..i64::MAX;
 pub(crate) const BEFORE: Range<i64> = i64::MIN..0;
@@ -177,7 +179,8 @@ pub(crate) fn run(
 ) -> (i64, Judgement) {
     let mut random = Random(seed);
     let rules = [MAIN, OTHER, CANARY].map(|id| Event::created(changes::rule(id, &[])));
-    let catalog = ClusterCatalog::restored(GUARDED, rules);
+    let edited = Event::created(changes::edited_rule(time(1)));
+    let catalog = ClusterCatalog::restored(GUARDED, rules.into_iter().chain([edited]));
     let guarded = GuardedRevision {
         revision: GUARDED,
         changed_at: time(0),
@@ -185,6 +188,7 @@ pub(crate) fn run(
     };
     let mut due = BTreeMap::<i64, Vec<Count>>::new();
     let mut counts = Counts::default();
+    counts.undone.push(UNDONE..UNDONE.next());
     let mut worse_at = Vec::new();
     let mut last = Judgement::default();
     for start in period.clone().step_by(STEP as usize) {
