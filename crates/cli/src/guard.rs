@@ -129,7 +129,7 @@ fn tell(output: &Output, text: &str, out: &mut dyn Write) -> Result<(), CliError
 pub(crate) fn fetch(connection: &Connection, revision: u64) -> Result<Guard, CliError> {
     let request = ListGuardsRequest {
         revision,
-        all_projects: false,
+        ..ListGuardsRequest::default()
     };
     let list = Client::new(connection)?
         .with_header("tandem-wait-revision", revision.to_string())

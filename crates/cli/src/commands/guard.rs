@@ -59,8 +59,8 @@ pub(crate) fn run(command: &GuardCommand, out: &mut dyn Write) -> Result<(), Cli
     match command {
         GuardCommand::List { all_projects, view } => {
             let request = ListGuardsRequest {
-                revision: 0,
                 all_projects: *all_projects,
+                ..ListGuardsRequest::default()
             };
             let columns = [COLUMNS, all_projects.then_some(PROJECT).as_slice()].concat();
             view.show(&methods::LIST_GUARDS, &request, out, |output, list| {

@@ -3,8 +3,11 @@
 mod supervisor;
 mod undo;
 
+use std::cmp::Reverse;
+
 use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
+use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::projects::read_scope;
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
@@ -32,17 +35,20 @@ impl GuardService {
     ) -> Outcome<wire::ListGuardsResponse> {
         context.caller.check(Grant::SipRead)?;
         let projects = read_scope(&context.caller, request.all_projects)?;
+        let size = PageSize::WHOLE.of(request.limit);
+        let paging = Paging::read(context, size, &request.page_token)?;
         let cluster = self.plane.cluster_catalog();
         let now = tandem_telemetry::now();
         let guards = cluster
             .guards()
             .iter()
-            .rev()
             .filter(|guard| projects.contains(guard.project))
             .filter(|guard| [0, guard.revision.0].contains(&request.revision))
             .map(|guard| guards_to_wire::guard(guard, now));
+        let page = paging.select(guards, |guard| Reverse(guard.revision));
         let response = wire::ListGuardsResponse {
-            guards: guards.collect(),
+            guards: page.items,
+            next_page_token: page.next_token,
             needs_upgrade: self.plane.has_member_without_guards(),
         };
         Ok(Answer::at(cluster.revision(), response))

@@ -1905,7 +1905,7 @@ pub struct FloatingIp {
     #[prost(uint64, repeated, tag = "3")]
     pub candidate_ids: ::prost::alloc::vec::Vec<u64>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListGuardsRequest {
     /// Only the guard of this revision. 0 for all.
     #[prost(uint64, tag = "1")]
@@ -1913,6 +1913,12 @@ pub struct ListGuardsRequest {
     /// Includes the guards of all projects. Only for keys that act in all projects.
     #[prost(bool, tag = "2")]
     pub all_projects: bool,
+    /// The size of a page: at most 10,000, and 0 for no limit.
+    #[prost(uint32, tag = "3")]
+    pub limit: u32,
+    /// `next_page_token` of the previous page.
+    #[prost(string, tag = "4")]
+    pub page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListGuardsResponse {
@@ -1922,6 +1928,9 @@ pub struct ListGuardsResponse {
     /// Whether a member runs a release without guards. Such a node would ignore the header, so do not send it.
     #[prost(bool, tag = "2")]
     pub needs_upgrade: bool,
+    /// Empty on the last page.
+    #[prost(string, tag = "3")]
+    pub next_page_token: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Guard {
@@ -1945,7 +1954,7 @@ pub struct Guard {
     ///
     /// * "passed": the change stays, as its calls did not fail more often than before
     /// * "undone": clearly more calls failed, and `end_revision` has undone the change
-    /// * "inconclusive": the change stays, as there were too few calls for a verdict
+    /// * "inconclusive": the change stays, as its calls allow no verdict, mostly because they were too few
     /// * "superseded": a later change has touched the same objects, so nothing was undone
     /// * "blocked": the change could not be undone, for example because its author has lost the right to
     #[prost(string, tag = "7")]

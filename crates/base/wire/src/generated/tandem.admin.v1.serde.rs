@@ -21415,6 +21415,12 @@ impl serde::Serialize for ListGuardsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListGuardsRequest", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -21423,6 +21429,12 @@ impl serde::Serialize for ListGuardsRequest {
         }
         if true {
             struct_ser.serialize_field("all_projects", &self.all_projects)?;
+        }
+        if true {
+            struct_ser.serialize_field("limit", &self.limit)?;
+        }
+        if true {
+            struct_ser.serialize_field("page_token", &self.page_token)?;
         }
         struct_ser.end()
     }
@@ -21437,12 +21449,17 @@ impl<'de> serde::Deserialize<'de> for ListGuardsRequest {
             "revision",
             "all_projects",
             "allProjects",
+            "limit",
+            "page_token",
+            "pageToken",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Revision,
             AllProjects,
+            Limit,
+            PageToken,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -21467,6 +21484,8 @@ impl<'de> serde::Deserialize<'de> for ListGuardsRequest {
                         match value {
                             "revision" => Ok(GeneratedField::Revision),
                             "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
+                            "limit" => Ok(GeneratedField::Limit),
+                            "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -21488,6 +21507,8 @@ impl<'de> serde::Deserialize<'de> for ListGuardsRequest {
             {
                 let mut revision__ = None;
                 let mut all_projects__ = None;
+                let mut limit__ = None;
+                let mut page_token__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Revision => {
@@ -21504,6 +21525,20 @@ impl<'de> serde::Deserialize<'de> for ListGuardsRequest {
                             }
                             all_projects__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Limit => {
+                            if limit__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("limit"));
+                            }
+                            limit__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::PageToken => {
+                            if page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pageToken"));
+                            }
+                            page_token__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -21512,6 +21547,8 @@ impl<'de> serde::Deserialize<'de> for ListGuardsRequest {
                 Ok(ListGuardsRequest {
                     revision: revision__.unwrap_or_default(),
                     all_projects: all_projects__.unwrap_or_default(),
+                    limit: limit__.unwrap_or_default(),
+                    page_token: page_token__.unwrap_or_default(),
                 })
             }
         }
@@ -21532,12 +21569,18 @@ impl serde::Serialize for ListGuardsResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListGuardsResponse", len)?;
         if true {
             struct_ser.serialize_field("guards", &self.guards)?;
         }
         if true {
             struct_ser.serialize_field("needs_upgrade", &self.needs_upgrade)?;
+        }
+        if true {
+            struct_ser.serialize_field("next_page_token", &self.next_page_token)?;
         }
         struct_ser.end()
     }
@@ -21552,12 +21595,15 @@ impl<'de> serde::Deserialize<'de> for ListGuardsResponse {
             "guards",
             "needs_upgrade",
             "needsUpgrade",
+            "next_page_token",
+            "nextPageToken",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Guards,
             NeedsUpgrade,
+            NextPageToken,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -21582,6 +21628,7 @@ impl<'de> serde::Deserialize<'de> for ListGuardsResponse {
                         match value {
                             "guards" => Ok(GeneratedField::Guards),
                             "needsUpgrade" | "needs_upgrade" => Ok(GeneratedField::NeedsUpgrade),
+                            "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -21603,6 +21650,7 @@ impl<'de> serde::Deserialize<'de> for ListGuardsResponse {
             {
                 let mut guards__ = None;
                 let mut needs_upgrade__ = None;
+                let mut next_page_token__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Guards => {
@@ -21617,6 +21665,12 @@ impl<'de> serde::Deserialize<'de> for ListGuardsResponse {
                             }
                             needs_upgrade__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::NextPageToken => {
+                            if next_page_token__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextPageToken"));
+                            }
+                            next_page_token__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -21625,6 +21679,7 @@ impl<'de> serde::Deserialize<'de> for ListGuardsResponse {
                 Ok(ListGuardsResponse {
                     guards: guards__.unwrap_or_default(),
                     needs_upgrade: needs_upgrade__.unwrap_or_default(),
+                    next_page_token: next_page_token__.unwrap_or_default(),
                 })
             }
         }

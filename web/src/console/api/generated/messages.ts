@@ -943,6 +943,7 @@ export interface ListGatewaysResponse {
 export interface ListGuardsResponse {
   guards: Array<Guard>;
   needs_upgrade: boolean;
+  next_page_token: string;
 }
 
 export interface ListHistoryResponse {
