@@ -11,6 +11,7 @@ use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use tandem_model::ProjectId;
@@ -37,6 +38,9 @@ use crate::{
 const PART_OCTETS: u64 = 1 << 20;
 /// The entries that a recount reads in one step. A shutdown waits for the step.
 const RECOUNT_BATCH: usize = 256;
+/// How often, and with which pause, a deletion looks whether the task that has ended a recording has finished.
+const RELEASE_POLLS: usize = 100;
+const RELEASE_PAUSE: Duration = Duration::from_millis(20);
 
 /// A part of an audio file, decrypted.
 pub struct FilePart {
@@ -354,6 +358,7 @@ impl Archive {
         self: &Arc<Self>,
         id: RecordingId,
     ) -> Result<Recording, RecordingError> {
+        self.await_release(id).await;
         let _lock = self.copies.lock(id).await;
         let _claim = self.claim(id).ok_or(RecordingError::InProgress)?;
         let recording = self.get(id).await?;
@@ -370,6 +375,18 @@ impl Archive {
         }
         tracing::debug!(recording = %id, "a recording was deleted");
         Ok(recording)
+    }
+
+    /// An upload reports the end before it has removed the local file, and a client may delete the recording right then.
+    async fn await_release(&self, id: RecordingId) {
+        let has_ended = |one: Recording| matches!(one.status, Status::Complete | Status::Failed);
+        for _ in 0..RELEASE_POLLS {
+            let is_claimed = self.claimed().contains(&id);
+            if !is_claimed || !self.get(id).await.is_ok_and(has_ended) {
+                return;
+            }
+            tokio::time::sleep(RELEASE_PAUSE).await;
+        }
     }
 
     /// Notes a deletion that has failed, so that it is repeated also after a restart.
