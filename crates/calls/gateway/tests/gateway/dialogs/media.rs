@@ -123,7 +123,9 @@ fn unverified_address_gets_ten_packets() {
     let clock = MediaClock::call(&bench);
     let victim = RtpSocket::at(ELSEWHERE);
     let mut phone = ScriptedDialog::at(&bench, CALLER);
-    let media = invite(&mut phone, &victim.sdp("IP4 127.0.0.55"));
+    // An RTCP report counts among the ten, so it must come to the same socket.
+    let rtcp = format!("a=rtcp:{}\r\n", victim.port());
+    let media = invite(&mut phone, &(victim.sdp("IP4 127.0.0.55") + &rtcp));
     clock.wait_for(MANY);
     assert_eq!(victim.received(), 0, "without an ACK");
     phone.send(&phone.request("ACK", 1, "", ""));
