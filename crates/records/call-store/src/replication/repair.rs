@@ -44,6 +44,9 @@ pub(super) struct Repair {
     recordings: Option<Arc<RecordingCopies>>,
     /// By node: the run of the replica that was last asked, and the id of the database that it has named.
     databases: Mutex<BTreeMap<u64, (Option<Incarnation>, u64)>>,
+    /// The members that were up in the last round of this node's stop. One that drains afterwards finds this node
+    /// stopping, and so hands their common data on itself.
+    later_to_stop: Mutex<BTreeSet<u64>>,
     /// Locked for a round, so that the rounds of the task and of a hand-over do not overlap.
     history: tokio::sync::Mutex<History>,
 }
@@ -75,6 +78,7 @@ impl Repair {
             replicator,
             recordings,
             databases: Mutex::default(),
+            later_to_stop: Mutex::default(),
             history: tokio::sync::Mutex::default(),
         }
     }
@@ -115,6 +119,12 @@ impl Repair {
             return Ok(());
         }
         let candidates = self.candidates(is_leaving);
+        if is_leaving && self.replicator.peers.is_stopping() {
+            let up = candidates
+                .running()
+                .filter(|member| member.availability == Availability::Up);
+            *lock(&self.later_to_stop) = up.map(|member| member.node).collect();
+        }
         history.follow(&candidates);
         let running: BTreeSet<u64> = candidates.running().map(|member| member.node).collect();
         for (mark, extent) in marks {
@@ -295,14 +305,14 @@ impl Repair {
         let candidates = self.replicator.candidates();
         // Files take long, so a hand-over may end before it has sent those whose replica is down or stops too.
         let is_stopping = self.replicator.peers.is_stopping();
-        let is_up = |node: u64| {
-            candidates
-                .get(node)
-                .is_some_and(|member| member.availability == Availability::Up)
+        let is_safe = |node: u64| match candidates.get(node).map(|member| member.availability) {
+            Some(Availability::Up) => true,
+            Some(Availability::Draining) => lock(&self.later_to_stop).contains(&node),
+            Some(Availability::Down) | None => false,
         };
         let is_last = |location: &Location| {
             self.is_lost(location, &candidates)
-                || matches!(location, Location::Replica { node, .. } if is_stopping && !is_up(*node))
+                || matches!(location, Location::Replica { node, .. } if is_stopping && !is_safe(*node))
         };
         recordings.has_unmarked_files()
             || self
