@@ -405,6 +405,8 @@ reasons! {
     RecordingInterrupted = "recording-interrupted", Node, "A recording of the call has failed, or could not continue after a failover or a restart.", "Look at the error of the call's recordings, and at the node's log. Start the recording of a browser's or an agent's single track again.";
     /// The call has moved out of a room with a requested recording.
     RecordingLeftBehind = "recording-left-behind", Nobody, "The call has left a room that an API client was recording. That recording does not follow it.", "Start a recording in the next room, or set sip.recording, which follows the call.";
+    /// The agent of the room has workers, but none has room for the job.
+    AgentWorkersFull = "agent-workers-full", Application, "All workers of the room's agent were full, so the call had to wait.", "Add workers, or raise their load threshold; tandem agent list shows their load.";
 }
 
 impl ReasonCode {
@@ -439,6 +441,7 @@ impl ReasonCode {
         let is_recoverable = matches!(
             self,
             Self::NoAgentWorker
+                | Self::AgentWorkersFull
                 | Self::AgentFailed
                 | Self::StreamBadMessage
                 | Self::TwimlVerbSkipped

@@ -51,6 +51,8 @@ pub enum RoutingEvent {
     WaitBegan,
     /// That wait is over: an agent has come, or the call has failed, gone on or ended.
     WaitEnded,
+    /// A trunk that admits everybody has admitted an unknown source. The call is not followed.
+    UnknownSource,
 }
 
 /// The calls that are counted together.
@@ -86,6 +88,7 @@ impl RoutingKey {
             "continued" => RoutingEvent::Continued,
             "wait-began" => RoutingEvent::WaitBegan,
             "wait-ended" => RoutingEvent::WaitEnded,
+            "unknown-source" => RoutingEvent::UnknownSource,
             word => match word.split_once(':')? {
                 ("failed", code) => RoutingEvent::Failed(ReasonCode::of_code(code)?),
                 ("unmatched", code) => RoutingEvent::Unmatched(ReasonCode::of_code(code)?),
@@ -117,6 +120,7 @@ impl fmt::Display for RoutingKey {
             RoutingEvent::Unmatched(reason) => write!(formatter, "unmatched:{reason}"),
             RoutingEvent::WaitBegan => formatter.write_str("wait-began"),
             RoutingEvent::WaitEnded => formatter.write_str("wait-ended"),
+            RoutingEvent::UnknownSource => formatter.write_str("unknown-source"),
         }?;
         self.route
             .iter()

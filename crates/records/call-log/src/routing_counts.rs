@@ -1,6 +1,6 @@
 //! Follows live calls from object to object, and counts their steps under a [`RoutingKey`].
 //!
-//! The calls of strangers are left out, so that they cannot make a guard undo a change. A source is *identified* if its
+//! The calls of strangers are not followed, so that they cannot make a guard undo a change. A source is *identified* if its
 //! trunk lists its address or has checked its password. Any other source counts once it has confirmed a call.
 
 use std::net::IpAddr;
@@ -21,6 +21,13 @@ const NOT_ADMITTED: [ReasonCode; 3] = [
     ReasonCode::NoTrunk,
     ReasonCode::SourceNotAllowed,
     ReasonCode::AuthFailed,
+];
+
+/// The INVITE alone decides these, also a forged one. So the judge counts them only as far as good calls have stopped.
+const UNMATCHED: [ReasonCode; 3] = [
+    ReasonCode::NoRule,
+    ReasonCode::NoCommonCodec,
+    ReasonCode::NoCommonCrypto,
 ];
 
 /// The counted calls of this process, and the sources that have confirmed one.
@@ -96,6 +103,9 @@ impl RoutingCounter {
         if let Some(call) = self.counted(record, is_identified) {
             call.send(RoutingEvent::Began, sink);
             self.calls.insert(record.id.clone(), call);
+        } else if let Some(trunk) = record.trunk() {
+            let event = RoutingEvent::UnknownSource;
+            sink.count_routing(self.at_trunk(record.id.project(), trunk, event, record));
         }
     }
 
@@ -112,9 +122,7 @@ impl RoutingCounter {
         let Some(call) = self.counted(record, is_identified) else {
             return;
         };
-        // Anybody can offer media that a rule refuses, so the judge counts such calls only as far as good ones have stopped.
-        let is_of_media = [ReasonCode::NoCommonCodec, ReasonCode::NoCommonCrypto].contains(&reason);
-        if reason == ReasonCode::NoRule || (is_of_media && !is_identified) {
+        if UNMATCHED.contains(&reason) {
             return call.send(RoutingEvent::Unmatched(reason), sink);
         }
         call.send(RoutingEvent::Began, sink);
@@ -128,18 +136,30 @@ impl RoutingCounter {
         else {
             return;
         };
-        sink.count_routing(RoutingCount {
-            project: *project,
+        let event = RoutingEvent::Unmatched(reason);
+        sink.count_routing(self.at_trunk(*project, trunk, event, record));
+    }
+
+    /// The count of an inbound call that is not followed beyond its trunk.
+    fn at_trunk(
+        &self,
+        project: ProjectId,
+        trunk: &TrunkId,
+        event: RoutingEvent,
+        record: &CallRecord,
+    ) -> RoutingCount {
+        RoutingCount {
+            project,
             time: record.times.started,
             key: RoutingKey {
                 is_outbound: false,
                 // The verdict may be that of another project, whose last change is older.
                 revision: self.revision,
                 known_since: Revision::ZERO,
-                event: RoutingEvent::Unmatched(reason),
+                event,
                 route: vec![ObjectKey::new(trunk.as_str())],
             },
-        });
+        }
     }
 
     pub(crate) fn confirm(&mut self, record: &CallRecord, is_identified: bool) {
@@ -169,6 +189,13 @@ impl RoutingCounter {
         } else if call.state == CallProgress::Normal {
             call.state = CallProgress::AwaitsAgent;
             call.send(RoutingEvent::WaitBegan, sink);
+        }
+    }
+
+    /// Counts a call whose agent's workers are full. No later failure at its rule is counted, because the load explains it.
+    pub(crate) fn count_full_workers(&mut self, id: &CallId, sink: &dyn RecordSink) {
+        if let Some(call) = self.calls.get_mut(id) {
+            call.fail(Some(ReasonCode::AgentWorkersFull), sink);
         }
     }
 

@@ -21,12 +21,19 @@ const MIN_CALLS_OF_LATEST_REVISIONS: u64 = 20;
 const SUSPICIOUS_RISE: f64 = 0.2;
 
 /// The failures of a call whose agent does not come, which depend on who loses patience first.
-const MISSING_AGENT: [ReasonCode; 5] = [
+pub(crate) const MISSING_AGENT: [ReasonCode; 5] = [
     ReasonCode::NoAgentWorker,
     ReasonCode::AgentFailed,
     ReasonCode::AgentUnavailable,
     ReasonCode::RingingTimeout,
     ReasonCode::WaitTimeout,
+];
+
+/// The ways in which a call stays unanswered although its rule works.
+const UNANSWERED: [ReasonCode; 3] = [
+    ReasonCode::Cancelled,
+    ReasonCode::NotRegistered,
+    ReasonCode::AgentWorkersFull,
 ];
 
 /// The calls that reach one object.
@@ -125,11 +132,11 @@ impl Finding {
 }
 
 impl Comparison<'_> {
-    /// Compares the failures that `may_cause` selects, without those that had begun before or that `is_elsewhere` too.
+    /// Compares the failures that `may_cause` selects, without those that had begun before or that have another cause.
     pub(crate) fn finding(
         &self,
         may_cause: impl Fn(ReasonCode, &RoutingKey) -> bool,
-        is_elsewhere: impl Fn(ReasonCode) -> bool,
+        has_other_cause: impl Fn(ReasonCode) -> bool,
     ) -> Finding {
         let after = Totals::new(
             &self.affected.counts.after,
@@ -138,7 +145,7 @@ impl Comparison<'_> {
         );
         let waits = (after.open_waits > 0).then_some(ReasonCode::NoAgentWorker);
         let mut excused = Vec::from_iter(after.failures.keys().copied().chain(waits));
-        excused.retain(|symptom| self.baseline.had_begun(*symptom) || is_elsewhere(*symptom));
+        excused.retain(|symptom| self.baseline.had_begun(*symptom) || has_other_cause(*symptom));
         let is_counted = |reason, key: &RoutingKey| {
             may_cause(reason, key)
                 && !excused
@@ -178,10 +185,10 @@ impl Comparison<'_> {
         }
     }
 
-    /// Callers hang up and phones go offline by themselves, so that undoes nothing. But it is the only sign of a rule at which nobody answers.
+    /// Callers hang up, phones go offline and workers fill up by themselves, so that undoes nothing. But it is the only sign of a rule at which nobody answers.
     fn has_more_unanswered(&self) -> bool {
         let unanswered = self.finding_against(&self.baseline.counts.before, |reason, key| {
-            [ReasonCode::Cancelled, ReasonCode::NotRegistered].contains(&reason) && !key.is_outbound
+            UNANSWERED.contains(&reason) && !key.is_outbound
         });
         self.lost.is_none()
             && unanswered.is_suspicious()

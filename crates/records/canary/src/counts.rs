@@ -1,6 +1,6 @@
 //! The routing counts around a change, and their sums.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
 
@@ -44,6 +44,24 @@ impl Counts {
     pub const WINDOW: Duration = Duration::from_mins(30);
     /// The period that shows the rate of calls at the time of a change, and whether a failure had just begun.
     pub const LATEST: Duration = Duration::from_mins(2);
+}
+
+/// The inbound trunks that have admitted more calls of unknown sources than of known ones since `revision`.
+pub(crate) fn flooded_trunks(counts: &Counts, revision: Revision) -> BTreeSet<&ObjectKey> {
+    let mut excess = BTreeMap::<_, i128>::new();
+    for Count { key, calls, .. } in &counts.after {
+        let sign = match key.event {
+            _ if key.is_outbound || key.revision < revision => continue,
+            RoutingEvent::Began if key.known_since < revision => -1,
+            RoutingEvent::Began | RoutingEvent::UnknownSource => 1,
+            _ => continue,
+        };
+        if let Some(trunk) = key.route.first() {
+            *excess.entry(trunk).or_default() += sign * i128::from(*calls);
+        }
+    }
+    excess.retain(|_, calls| *calls > 0);
+    excess.into_keys().collect()
 }
 
 /// The counts of some calls in the three periods of [`Counts`].
@@ -173,7 +191,8 @@ impl Totals {
                 | RoutingEvent::Failed(_)
                 | RoutingEvent::Unmatched(_)
                 | RoutingEvent::WaitBegan
-                | RoutingEvent::WaitEnded => {}
+                | RoutingEvent::WaitEnded
+                | RoutingEvent::UnknownSource => {}
             }
         }
         totals.open_waits = totals.waits.saturating_sub(ended_waits);

@@ -9,8 +9,8 @@ use tandem_model::{
     AccountId, DispatchRuleId, ObjectKey, ReasonCode, RoutingEvent, RoutingKey, Timestamp, TrunkId,
 };
 
-use crate::comparison::{Comparison, Finding, Traffic};
-use crate::counts::{Counts, Periods};
+use crate::comparison::{Comparison, Finding, MISSING_AGENT, Traffic};
+use crate::counts::{Counts, Periods, flooded_trunks};
 use crate::subject::{MEDIA, Subject, is_failure_of_rule};
 use crate::unmatched::Forecast;
 use crate::{Doubt, GuardedRevision, Judgement, Verdict};
@@ -50,6 +50,7 @@ pub fn judge(
     let calls = Calls {
         by_object: all.group_by(|key| &key.route),
         all,
+        flooded: flooded_trunks(counts, guarded.revision),
         subjects: &subjects,
         catalog,
         forecast: Forecast {
@@ -128,6 +129,7 @@ fn conclusion<'a>(
 struct Calls<'a> {
     all: Periods<'a>,
     by_object: BTreeMap<&'a ObjectKey, Periods<'a>>,
+    flooded: BTreeSet<&'a ObjectKey>,
     subjects: &'a [Subject],
     catalog: &'a ClusterCatalog,
     forecast: Forecast,
@@ -190,7 +192,7 @@ impl<'a> Calls<'a> {
             subject.may_cause(reason, key) && !self.ends_at_later_change(key)
         };
         let mut findings = vec![of_own.finding(may_cause, |symptom| {
-            self.is_elsewhere(symptom, &of_own.affected)
+            self.has_other_cause(symptom, &of_own.affected)
         })];
         for affected in successors {
             let comparison = Comparison {
@@ -200,7 +202,7 @@ impl<'a> Calls<'a> {
             };
             let mut finding = comparison.finding(
                 |reason, key| is_failure_of_rule(reason) && !self.ends_at_later_change(key),
-                |symptom| self.is_elsewhere(symptom, &comparison.affected),
+                |symptom| self.has_other_cause(symptom, &comparison.affected),
             );
             let target = comparison.affected.object;
             let is_share = target.is_some_and(|target| subject.new_shares.contains(target));
@@ -217,6 +219,22 @@ impl<'a> Calls<'a> {
         key.route.last().is_some_and(|last| {
             self.subjects.iter().all(|subject| subject.key != *last) && self.has_changed_since(last)
         })
+    }
+
+    fn has_other_cause(&self, symptom: ReasonCode, affected: &Traffic<'_>) -> bool {
+        self.may_be_overload(symptom, affected) || self.is_elsewhere(symptom, affected)
+    }
+
+    /// The calls of unknown sources are not judged, but enough of them overload the application or carrier of those that are.
+    fn may_be_overload(&self, symptom: ReasonCode, affected: &Traffic<'_>) -> bool {
+        // Full workers have a reason of their own, so a flood does not hide a misspelt agent.
+        !MISSING_AGENT.contains(&symptom)
+            && affected
+                .counts
+                .after
+                .iter()
+                .filter_map(|count| count.key.route.first())
+                .any(|trunk| self.flooded.contains(trunk))
     }
 
     /// Whether a symptom has also risen among untouched calls other than the `affected` ones.

@@ -37,7 +37,7 @@ pub enum Doubt {
     QuietShare,
     /// Most calls fail for another cause, which would hide a fault of the change.
     OtherCause,
-    /// Clearly more callers hang up before the answer, or find no registered phone.
+    /// Clearly more callers hang up before the answer, find no registered phone, or find all workers full.
     Unanswered,
 }
 

@@ -49,7 +49,9 @@ impl Cause {
             R::TrunkUnresolved,
             R::TrunkUntrusted,
         ];
-        let is_of_application = reason.blame() == Blame::Application
+        // Full workers are like a busy callee, and any flood of calls can fill them.
+        let is_of_application = (reason.blame() == Blame::Application
+            && reason != R::AgentWorkersFull)
             || [R::BadRoomName, R::TranscriptionNotConfigured].contains(&reason);
         [
             (is_of_application, Self::Application),

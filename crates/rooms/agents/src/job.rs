@@ -119,6 +119,9 @@ pub enum JobState {
 #[strum(serialize_all = "kebab-case")]
 pub enum JobError {
     NoWorker,
+    /// The agent has workers, and all are full. For metrics, that is one way to have no worker.
+    #[strum(serialize = "no-worker")]
+    WorkersFull,
     /// The free workers, or the agent, are outside the regions that a call in the room never leaves.
     OutsideRegions,
     Declined,
@@ -326,7 +329,7 @@ impl JobError {
     #[must_use]
     pub fn reason(&self) -> ReasonCode {
         match self {
-            Self::NoWorker => ReasonCode::NoAgentWorker,
+            Self::NoWorker | Self::WorkersFull => ReasonCode::NoAgentWorker,
             Self::OutsideRegions => ReasonCode::OutsideRegions,
             Self::Declined
             | Self::NoAnswer
@@ -336,6 +339,12 @@ impl JobError {
             | Self::LostAfterDialling
             | Self::Reported(_) => ReasonCode::AgentFailed,
         }
+    }
+
+    /// [`Self::reason`], after the notice that names its cause if there is one.
+    pub fn notices(&self) -> impl Iterator<Item = ReasonCode> {
+        let cause = (*self == Self::WorkersFull).then_some(ReasonCode::AgentWorkersFull);
+        cause.into_iter().chain([self.reason()])
     }
 
     /// A label for metrics.
@@ -349,6 +358,7 @@ impl fmt::Display for JobError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             Self::NoWorker => "no worker is available: start one with this agent name",
+            Self::WorkersFull => "no worker is available: all with this agent name are full, so add one",
             Self::OutsideRegions => "the worker is outside the regions of a call in the room: start one there",
             Self::Declined => "the worker declined the job",
             Self::NoAnswer => "the worker did not answer",

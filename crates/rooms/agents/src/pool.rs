@@ -181,6 +181,8 @@ impl Pool {
             self.outputs.push_back(offer);
         } else if job.state != JobState::Pending {
             self.enter(job, JobState::Pending, now);
+        } else if self.waits_for_capacity(job) {
+            self.report(job, JobError::WorkersFull);
         } else if job.fault.is_none() {
             let fault = if self.free_workers(job).next().is_some() {
                 JobError::OutsideRegions
@@ -189,6 +191,21 @@ impl Pool {
             };
             self.report(job, fault);
         }
+    }
+
+    /// Whether only the load of its workers keeps a job waiting.
+    fn waits_for_capacity(&self, job: &Job) -> bool {
+        // A worker that has just become full declines, or is too slow to answer.
+        let may_be_load = matches!(
+            job.fault,
+            None | Some(JobError::NoWorker | JobError::Declined | JobError::NoAnswer)
+        );
+        let mut workers = self
+            .workers
+            .values()
+            .filter(|worker| worker.serves(&job.room.name, &job.dispatch.agent, job.kind))
+            .peekable();
+        may_be_load && workers.peek().is_some() && workers.all(|worker| worker.status.is_full)
     }
 
     /// Offers a job again after its agent has failed, or ends it if it must not be repeated.

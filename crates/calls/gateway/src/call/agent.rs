@@ -67,6 +67,8 @@ impl AgentMonitor {
         let is_missing = matches!(reason, ReasonCode::NoAgentWorker | ReasonCode::AgentFailed);
         if is_missing {
             services.plane.calls().set_awaits_agent(call, true);
+        } else if reason == ReasonCode::AgentWorkersFull {
+            services.plane.calls().count_full_workers(call);
         }
         services.notice(call, reason);
     }

@@ -57,6 +57,11 @@ impl CallLog {
         }
     }
 
+    /// Notes that all workers of a call's agent are full.
+    pub fn count_full_workers(&self, id: &CallId) {
+        self.count(|counter, sink| counter.count_full_workers(id, sink));
+    }
+
     /// Notes that a call's agent is overdue, or that it has come.
     pub fn set_awaits_agent(&self, id: &CallId, is_waiting: bool) {
         self.count(|counter, sink| counter.set_waiting(id, is_waiting, sink));

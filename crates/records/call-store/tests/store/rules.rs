@@ -15,6 +15,7 @@ with_both_databases!(
     caller_who_returns_counts_once,
     live_calls_are_counted_by_revision,
     only_known_sources_are_counted,
+    provoked_failures_are_counted_apart,
 );
 
 fn rule(name: &str) -> DispatchRuleId {
@@ -209,7 +210,30 @@ async fn only_known_sources_are_counted(node: Node) {
         expected([
             ("in 1 0 began trunk menu", 2),
             ("in 1 1 began trunk menu", 1),
+            ("in 1 0 unknown-source trunk", 2),
             ("in 1 0 unmatched:source-not-allowed trunk", 1),
+        ])
+    );
+}
+
+async fn provoked_failures_are_counted_apart(node: Node) {
+    node.calls
+        .count_refusal(&call_to(1, "menu"), ReasonCode::NoCommonCodec, true);
+
+    let id = call(2).id;
+    node.calls.begin_counted(call_to(2, "menu"), true);
+    node.calls.count_full_workers(&id);
+    node.calls.set_awaits_agent(&id, true);
+    node.calls.end(&id, tandem_telemetry::now(), |record| {
+        record.reason = Some(ReasonCode::AgentUnavailable);
+    });
+
+    assert_eq!(
+        routing_counts(&node).await,
+        expected([
+            ("in 1 0 unmatched:no-common-codec trunk menu", 1),
+            ("in 1 0 began trunk menu", 1),
+            ("in 1 0 failed:agent-workers-full trunk menu", 1),
         ])
     );
 }

@@ -252,6 +252,32 @@ fn strangers_undo_nothing() {
 }
 
 #[test]
+fn full_workers_give_no_verdict() {
+    let calls = main_rule().failing(1.0, ReasonCode::AgentWorkersFull, 0, AFTER);
+    assert_doubted(changes::of_rule, &[calls], Doubt::Unanswered);
+}
+
+#[test]
+fn flood_that_overloads_the_application_undoes_nothing() {
+    let overloaded = main_rule().failing(1.0, ReasonCode::VoiceUrlFailed, 0, AFTER);
+    let unconfirmed = Calls::new(&[CARRIER], 100.0, AFTER).counted_as(RoutingEvent::UnknownSource);
+    let mut confirmed = Calls::new(&[CARRIER, MAIN], 100.0, AFTER);
+    confirmed.known_since = GUARDED;
+    for flood in [unconfirmed, confirmed] {
+        let traffic = [overloaded.clone(), flood];
+        assert_doubted(changes::of_rule, &traffic, Doubt::OtherCause);
+    }
+}
+
+#[test]
+fn flood_hides_no_missing_agent() {
+    let flood = Calls::new(&[CARRIER], 100.0, AFTER).counted_as(RoutingEvent::UnknownSource);
+    let traffic = [main_rule().waiting(180, AFTER), flood];
+    let (_, judgement) = run(changes::of_rule(), &traffic, -600..120, 0);
+    assert_eq!(judgement.verdict, Verdict::Worse);
+}
+
+#[test]
 fn failures_without_earlier_calls_give_no_verdict() {
     let calls = Calls::new(&[CARRIER, MAIN], 20.0, AFTER).failing(
         1.0,
@@ -307,6 +333,7 @@ fn keys_survive_their_text() {
         RoutingEvent::Unmatched(reason),
         RoutingEvent::WaitBegan,
         RoutingEvent::WaitEnded,
+        RoutingEvent::UnknownSource,
     ] {
         let ids = [MAIN, "an id with spaces", &"long".repeat(64)];
         let key = RoutingKey {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use tandem_agents::{
-    Availability, Dispatcher, JobKind, JobPhase, JobState, Output, Site, Sites, Worker,
+    Availability, Dispatcher, JobError, JobKind, JobPhase, JobState, Output, Site, Sites, Worker,
     WorkerStatus,
 };
 use tandem_model::{
@@ -257,6 +257,21 @@ fn job_waits_for_a_worker_of_its_name() {
     bench.add_worker("b", "other", JobKind::Room);
     bench.expect(&["offer 1 to b"], JobState::Offered);
     assert!(!bench.accept("a"), "it was not asked");
+}
+
+#[test]
+fn full_workers_are_told_from_missing_ones() {
+    for (agent, fault) in [
+        ("helper", JobError::WorkersFull),
+        ("misspelt", JobError::NoWorker),
+    ] {
+        let mut bench = Bench::new(&["a"]);
+        bench.report_load("a", 1.0);
+        bench.dispatch(agent, 0);
+        bench.wait(600);
+        bench.expect(&["no-worker"], JobState::Pending);
+        assert_eq!(bench.dispatcher.job("1").unwrap().fault, Some(fault));
+    }
 }
 
 #[test]

@@ -18,7 +18,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use tandem_agents::{Availability, Dispatcher, JobKind, Output, Worker, WorkerStatus};
+use tandem_agents::{Availability, Dispatcher, JobError, JobKind, Output, Worker, WorkerStatus};
 use tandem_api_base::auth::Keys;
 use tandem_api_base::events::event::Report;
 use tandem_api_base::events::queue::EventQueue;
@@ -139,12 +139,13 @@ impl Agents {
                 .dispatcher
                 .update_room(name, room.as_ref(), &residency, new_id, now);
             // A caller may have joined since the fault was reported.
-            for fault in state
+            for notice in state
                 .dispatcher
                 .jobs_of(name)
                 .filter_map(|job| job.fault.as_ref())
+                .flat_map(JobError::notices)
             {
-                self.rooms.report_fault(name, fault.reason());
+                self.rooms.report_fault(name, notice);
             }
         });
     }
@@ -277,7 +278,9 @@ impl Agents {
                 Output::Report(id, fault) => {
                     let job = state.dispatcher.job(id.as_str());
                     if let Some(job) = job {
-                        self.rooms.report_fault(&job.room.name, fault.reason());
+                        for notice in fault.notices() {
+                            self.rooms.report_fault(&job.room.name, notice);
+                        }
                     }
                     let agent = job.map(|job| &*job.dispatch.agent.agent_name);
                     tracing::warn!(job = %id, agent, fault = fault.label(), "a job has no agent: see \"tandem agent jobs\"");
