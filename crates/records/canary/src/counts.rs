@@ -50,14 +50,15 @@ impl Counts {
 pub(crate) fn flooded_trunks(counts: &Counts, revision: Revision) -> BTreeSet<&ObjectKey> {
     let mut excess = BTreeMap::<_, i128>::new();
     for Count { key, calls, .. } in &counts.after {
-        let sign = match key.event {
-            _ if key.is_outbound || key.revision < revision => continue,
-            RoutingEvent::Began if key.known_since < revision => -1,
-            RoutingEvent::Began | RoutingEvent::UnknownSource => 1,
-            _ => continue,
-        };
-        if let Some(trunk) = key.route.first() {
-            *excess.entry(trunk).or_default() += sign * i128::from(*calls);
+        let is_admitted = matches!(key.event, RoutingEvent::Began | RoutingEvent::UnknownSource);
+        if let Some(trunk) = key.route.first()
+            && is_admitted
+            && !key.is_outbound
+            && key.revision >= revision
+        {
+            let is_known = key.event == RoutingEvent::Began && key.known_since < revision;
+            let calls = i128::from(*calls);
+            *excess.entry(trunk).or_default() += if is_known { -calls } else { calls };
         }
     }
     excess.retain(|_, calls| *calls > 0);
