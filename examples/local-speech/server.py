@@ -3,15 +3,22 @@ import argparse
 import asyncio
 import io
 import os
+import shutil
+import subprocess
+import sys
 import wave
 
 from aiohttp import web
 from faster_whisper import WhisperModel
+from huggingface_hub.errors import EntryNotFoundError
 from piper import PiperVoice, SynthesisConfig
 
 from models import piper_files, whisper_folder
 
 DEFAULT_VOICE = "en_US-ljspeech-medium"
+ESPEAK_PREFIX = "espeak-"
+# The normal speed of eSpeak.
+ESPEAK_WORDS_PER_MINUTE = 175
 # The limit of OpenAI's service.
 MAX_REQUEST_BYTES = 25 * 2**20
 # The default of CTranslate2, which is slow on a machine with fewer cores.
@@ -42,11 +49,51 @@ class Recogniser:
         return list(segments)
 
 
+class Piper:
+    """A voice such as `en_GB-cori-high`."""
+
+    def __init__(self, name):
+        try:
+            self._voice = PiperVoice.load(*piper_files(name))
+        except (EntryNotFoundError, ValueError):
+            sys.exit(f"error: the voice {name!r} cannot be downloaded: check its name in rhasspy/piper-voices, or use {ESPEAK_PREFIX}{name[:2]}")
+
+    def speak(self, text, speed):
+        config = self._voice.config
+        sentences = self._voice.synthesize(text, SynthesisConfig(length_scale=config.length_scale / speed))
+        return wav_file(b"".join(sentence.audio_int16_bytes for sentence in sentences), config.sample_rate)
+
+
+class Espeak:
+    """A voice such as `espeak-de`, which is robotic, but needs no model."""
+
+    def __init__(self, name):
+        self._command = ["espeak-ng", "--stdin", "--stdout", "-v", name.removeprefix(ESPEAK_PREFIX)]
+        if not shutil.which("espeak-ng") or subprocess.run(self._command, input=b"", capture_output=True, check=False).returncode:
+            sys.exit(f"error: the voice {name!r} is not installed: install espeak-ng, and choose a language of `espeak-ng --voices`")
+
+    def speak(self, text, speed):
+        command = [*self._command, "-s", str(round(ESPEAK_WORDS_PER_MINUTE * speed))]
+        # eSpeak cannot write the true length into the header of a file that goes to a pipe.
+        with wave.open(io.BytesIO(subprocess.run(command, input=text.encode(), capture_output=True, check=True).stdout)) as sound:
+            return wav_file(sound.readframes(sound.getnframes()), sound.getframerate())
+
+
+def wav_file(samples, rate):
+    file = io.BytesIO()
+    with wave.open(file, "wb") as sound:
+        sound.setnchannels(1)
+        sound.setsampwidth(2)
+        sound.setframerate(rate)
+        sound.writeframes(samples)
+    return file.getvalue()
+
+
 class Speaker:
     """Serves /v1/audio/speech. The response is always WAV."""
 
     def __init__(self, names):
-        self._voices = {name: PiperVoice.load(*piper_files(name)) for name in names}
+        self._voices = {name: Espeak(name) if name.startswith(ESPEAK_PREFIX) else Piper(name) for name in names}
         # Tandem asks for this voice of OpenAI's unless another one is configured.
         self._voices["alloy"] = self._voices[names[0]]
 
@@ -55,26 +102,15 @@ class Speaker:
         voice = self._voices.get(body["voice"])
         if not voice:
             raise web.HTTPBadRequest(text=f"the voice {body['voice']!r} is not loaded: add it with --voice")
-        file = await asyncio.to_thread(self._speak, voice, body["input"], body.get("speed", 1))
+        file = await asyncio.to_thread(voice.speak, body["input"], body.get("speed", 1))
         return web.Response(body=file, content_type="audio/wav")
-
-    @staticmethod
-    def _speak(voice, text, speed):
-        file = io.BytesIO()
-        with wave.open(file, "wb") as sound:
-            sound.setnchannels(1)
-            sound.setsampwidth(2)
-            sound.setframerate(voice.config.sample_rate)
-            for sentence in voice.synthesize(text, SynthesisConfig(length_scale=voice.config.length_scale / speed)):
-                sound.writeframes(sentence.audio_int16_bytes)
-        return file.getvalue()
 
 
 def main():
     parser = argparse.ArgumentParser(prog="run", description=__doc__)
     parser.add_argument("--port", type=int, default=8099, help="the port on 127.0.0.1 (default: 8099)")
     parser.add_argument("--whisper", choices=["tiny", "base", "small"], default="tiny", help="a larger model is slower and more exact (default: tiny)")
-    parser.add_argument("--voice", action="append", help=f"a voice of Piper; repeat it for several (default: {DEFAULT_VOICE})")
+    parser.add_argument("--voice", action="append", help=f"a voice of Piper, or espeak-LANGUAGE; repeat it for several (default: {DEFAULT_VOICE})")
     parser.add_argument("--download-only", action="store_true", help="prepare the models for a start without a network, and exit")
     options = parser.parse_args()
 

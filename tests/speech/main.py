@@ -1,10 +1,11 @@
-"""Runs the tests of turn_taking.py and with_models.py. `run` describes the arguments."""
+"""Runs the tests of turn_taking.py, voices.py and with_models.py. `run` describes the arguments."""
 import turn_taking
+import voices
 import with_models
 from kit.node import use_build
 from kit.runner import Runner, run_main
 
-SUITES = {turn_taking.InstantWorld: turn_taking.TESTS, with_models.ModelWorld: with_models.TESTS}
+SUITES = {turn_taking.InstantWorld: turn_taking.TESTS, voices.GuideWorld: voices.TESTS, with_models.ModelWorld: with_models.TESTS}
 
 
 async def main(runner):

@@ -285,7 +285,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long speech",
                 "tests/speech/run",
-                "Speech input with Whisper and Piper, its delays, and echo and noise; downloads 220 MB of models",
+                "Voices and speech input with Piper and Whisper, delays, echo and noise; downloads 280 MB of models",
             ),
             Task::script(
                 "long quality",
