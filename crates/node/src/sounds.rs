@@ -1,6 +1,8 @@
 //! The operator's sounds: files, and texts that are spoken at the start.
 
 use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::Read as _;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -12,6 +14,9 @@ use tandem_ssml::SpokenText;
 
 use crate::config::Config;
 
+/// Leaves room for the tags and pictures that precede the audio of a WAV file.
+const HEADER_BYTES: u64 = 1 << 20;
+
 /// Reads the file that a key of the configuration names. A text gets the built-in voice.
 ///
 /// # Errors
@@ -20,9 +25,16 @@ pub fn load_sound(key: &str, file: &Path) -> Result<Sound> {
     if let Some(text) = text_of(file) {
         return Ok(Sound::from_text(text));
     }
-    let place = || format!("{key} is \"{}\"", file.display());
-    let octets = std::fs::read(file).with_context(place)?;
-    Sound::from_file(&octets).with_context(place)
+    read_sound(file).with_context(|| format!("{key} is \"{}\"", file.display()))
+}
+
+fn read_sound(path: &Path) -> Result<Sound> {
+    let mut file = File::open(path)?;
+    let mut octets = Vec::new();
+    (&mut file).take(HEADER_BYTES).read_to_end(&mut octets)?;
+    Sound::check_header(&octets, file.metadata()?.len().try_into()?)?;
+    file.read_to_end(&mut octets)?;
+    Ok(Sound::from_file(&octets)?)
 }
 
 /// Reads all files of `[sounds]`.

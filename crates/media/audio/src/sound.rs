@@ -35,6 +35,10 @@ pub enum SoundError {
     Rate(u32),
     #[error("it lasts {0} s: use a file that has audio, and at most {MAX_SECONDS} s")]
     Length(usize),
+    #[error(
+        "it was joined from several files, which cannot be played as one: join them with \"sox A B OUT.wav\", at one sample rate"
+    )]
+    Joined,
 }
 
 /// Audio in memory that can be played to callers. Clones share the samples.
@@ -50,17 +54,21 @@ impl Sound {
     /// # Errors
     /// [`SoundError`].
     pub fn from_file(file: &[u8]) -> Result<Self, SoundError> {
-        let (mono, rate) = if file.starts_with(b"RIFF") {
-            wav::decode(file)?
-        } else {
-            mp3::decode(file)?
-        };
-        if !RATES.contains(&rate) {
-            return Err(SoundError::Rate(rate));
+        if !file.starts_with(b"RIFF") {
+            return mp3::decode(file).map(Self::from);
         }
-        match mono.len().div_ceil(rate as usize) {
-            1..=MAX_SECONDS => Ok(Self::resampled(&mono, rate)),
-            seconds => Err(SoundError::Length(seconds)),
+        let (mono, rate) = wav::decode(file)?;
+        Ok(Self::resampled(&mono, rate))
+    }
+
+    /// Checks the first bytes of a WAV file of `file_len` bytes, so that one of hours is refused before it is read.
+    ///
+    /// # Errors
+    /// [`SoundError`]. A file that passes may still fail in [`Self::from_file`].
+    pub fn check_header(start: &[u8], file_len: usize) -> Result<(), SoundError> {
+        match wav::header(start, file_len) {
+            Ok(_) | Err(SoundError::Malformed) => Ok(()),
+            Err(error) => Err(error),
         }
     }
 

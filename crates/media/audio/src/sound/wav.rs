@@ -1,10 +1,12 @@
 //! Decodes WAV files (RIFF; the format tags are those of RFC 2361).
 
+use std::ops::Range;
+
 use audio_codec::Decoder as _;
 use audio_codec::pcma::PcmaDecoder;
 use audio_codec::pcmu::PcmuDecoder;
 
-use super::SoundError;
+use super::{MAX_SECONDS, RATES, SoundError};
 
 const PCM: u16 = 1;
 const FLOAT: u16 = 3;
@@ -14,7 +16,7 @@ const MU_LAW: u16 = 7;
 const EXTENSIBLE: u16 = 0xfffe;
 
 /// The chunk `fmt `.
-struct Format {
+pub(super) struct Format {
     tag: u16,
     channels: u16,
     rate: u32,
@@ -23,28 +25,51 @@ struct Format {
 
 /// The audio of a file as one channel, and its sample rate.
 pub(super) fn decode(file: &[u8]) -> Result<(Vec<f32>, u32), SoundError> {
-    let format = chunk(file, *b"fmt ").and_then(Format::parse);
-    let (format, data) = format
-        .zip(chunk(file, *b"data"))
-        .ok_or(SoundError::Malformed)?;
-    let samples = format.samples(data)?;
+    let (format, data) = header(file, file.len())?;
+    // `cat` leaves a second header after the data.
+    let mut rest = file[data.end..].windows(12);
+    if rest.any(|next| next.starts_with(b"RIFF") && next[8..].starts_with(b"WAVE")) {
+        return Err(SoundError::Joined);
+    }
+    let samples = format.samples(&file[data])?;
     let mono = super::mixed(&samples, format.channels.into());
     Ok((mono.collect(), format.rate))
 }
 
-/// The content of the first chunk with this id.
-fn chunk(file: &[u8], wanted: [u8; 4]) -> Option<&[u8]> {
-    let mut rest = file
+/// The format and the place of the audio, if it can be played. `start` is the beginning of a file of `file_len` bytes.
+pub(super) fn header(start: &[u8], file_len: usize) -> Result<(Format, Range<usize>), SoundError> {
+    let (format, data) = chunk(start, file_len, *b"fmt ")
+        .and_then(|place| Format::parse(start.get(place)?))
+        .zip(chunk(start, file_len, *b"data"))
+        .ok_or(SoundError::Malformed)?;
+    // An unknown encoding has no known size of a sample.
+    format.samples(&[])?;
+    if !RATES.contains(&format.rate) {
+        return Err(SoundError::Rate(format.rate));
+    }
+    let frames = data.len() / (usize::from(format.bits / 8) * usize::from(format.channels));
+    match frames.div_ceil(format.rate as usize) {
+        1..=MAX_SECONDS => Ok((format, data)),
+        seconds => Err(SoundError::Length(seconds)),
+    }
+}
+
+/// The place of the content of the first chunk with this id.
+fn chunk(start: &[u8], file_len: usize, wanted: [u8; 4]) -> Option<Range<usize>> {
+    let mut rest = start
         .strip_prefix(b"RIFF")?
         .get(4..)?
         .strip_prefix(b"WAVE")?;
     loop {
         let (id, tail) = rest.split_first_chunk()?;
         let (length, tail) = tail.split_first_chunk()?;
+        let at = start.len() - tail.len();
         // Programs that write to a pipe state a length beyond the end of the file.
-        let length = tail.len().min(u32::from_le_bytes(*length) as usize);
+        let length = file_len
+            .checked_sub(at)?
+            .min(u32::from_le_bytes(*length) as usize);
         if *id == wanted {
-            return tail.get(..length);
+            return Some(at..at + length);
         }
         // RIFF pads each chunk to an even length.
         rest = tail.get(length.next_multiple_of(2)..)?;
@@ -130,6 +155,22 @@ mod tests {
     fn high_tones_leave_no_alias() {
         let samples = decode(&file(13_000.0, 44_100, 16)).expect("valid");
         assert!(power(&samples, 3_000.0, Sound::RATE) < 100.0);
+    }
+
+    #[test]
+    fn length_comes_from_the_header() {
+        let header = &file(440.0, 8_000, 16)[..54];
+        let check = |seconds: usize| Sound::check_header(header, 54 + seconds * 32_000);
+        assert_eq!(check(600), Ok(()));
+        assert_eq!(check(7_200), Err(SoundError::Length(7_200)));
+    }
+
+    #[test]
+    fn joined_files_are_refused() {
+        let mut one = file(440.0, 8_000, 16);
+        one[50..54].copy_from_slice(&32_000_u32.to_le_bytes());
+        assert!(decode(&one).is_ok());
+        assert_eq!(decode(&one.repeat(2)), Err(SoundError::Joined));
     }
 
     #[test]
