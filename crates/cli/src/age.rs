@@ -2,9 +2,7 @@
 
 use std::time::{Duration, SystemTime};
 
-use jiff::tz::{TimeZone, TimeZoneDatabase};
-use jiff::{SignedDuration, Timestamp, civil};
-use tandem_model::{parse_day, parse_rfc3339, start_of_day};
+use jiff::{SignedDuration, Timestamp};
 use tandem_wire::well_known;
 
 /// Units with their seconds, largest first.
@@ -66,37 +64,17 @@ fn parse_float_duration(text: &str) -> Option<Duration> {
         .filter(|_| !text.is_empty())
 }
 
-/// Parses a date in UTC, or a time in RFC 3339. Its offset may follow a blank, as `git` and `date` print it.
-pub(crate) fn parse_date_or_time(text: &str) -> Option<Timestamp> {
-    parse_rfc3339(&join_offset(text)).or_else(|| parse_day(text).map(start_of_day))
-}
-
-fn join_offset(text: &str) -> String {
-    text.replace(" +", "+")
-        .replace(" -", "-")
-        .replace(" UTC", "Z")
-}
-
-/// Parses an age, a date in UTC or a time in RFC 3339.
+/// Parses an age or a time.
 pub(crate) fn parse_time(text: &str) -> Result<Timestamp, String> {
     let ago = || now().checked_sub(parse_duration(text).ok()?).ok();
-    parse_date_or_time(text).or_else(ago).ok_or_else(|| {
-        "write an age such as 10m, or a time such as 2026-03-01T14:00:00Z".to_owned()
+    tandem_model::parse_time(text).or_else(ago).ok_or_else(|| {
+        "write an age such as 10m, or a time with the year first, such as 2026-03-01 or \"2026-03-01 14:00\" (UTC)".to_owned()
     })
 }
 
-/// Parses a date and a time of day. An offset or the name of a time zone may follow, and without them the time is in UTC.
+/// Parses a time in whole seconds. It may lie in the future, so an age would be ambiguous.
 pub(crate) fn parse_instant(text: &str) -> Result<Timestamp, String> {
-    let in_zone = |time: &str, zone: TimeZone| {
-        zone.to_timestamp(time.parse::<civil::DateTime>().ok()?)
-            .ok()
-    };
-    let named = text
-        .rsplit_once(' ')
-        .and_then(|(time, name)| in_zone(time, TimeZoneDatabase::bundled().get(name).ok()?));
-    named
-        .or_else(|| join_offset(text).parse().ok())
-        .or_else(|| in_zone(text, TimeZone::UTC))
+    tandem_model::parse_time(text)
         .and_then(|instant| Timestamp::from_second(instant.as_second()).ok())
         .ok_or_else(|| {
             "write a time such as \"2027-03-29 09:00 Europe/Berlin\" or 2027-03-29T09:00:00+02:00"
@@ -146,24 +124,6 @@ mod tests {
     }
 
     #[test]
-    fn instants() {
-        for text in [
-            "2027-03-29T07:00:00Z",
-            "2027-03-29T09:00:00+02:00",
-            "2027-03-29 09:00+02:00",
-            "2027-03-29 02:00 -05:00",
-            "2027-03-29 09:00 Europe/Berlin",
-            "2027-03-29 07:00",
-        ] {
-            let parsed = parse_instant(text).map(|time| time.to_string());
-            assert_eq!(parsed.as_deref(), Ok("2027-03-29T07:00:00Z"), "{text}");
-        }
-        for wrong in ["", "09:00", "2h", "2027-03-29 09:00 Europe/Bonn"] {
-            assert!(parse_instant(wrong).is_err(), "{wrong}");
-        }
-    }
-
-    #[test]
     fn durations_and_times() {
         for (text, millis) in [
             ("1h30m", 5_400_000),
@@ -183,13 +143,24 @@ mod tests {
             "2026-03-01",
             "2026-03-01T01:00:00+01:00",
             "2026-03-01 01:00:00 +0100",
+            "2026-03-01 00:00",
         ] {
             assert_eq!(
                 parse_time(text).unwrap().to_string(),
                 "2026-03-01T00:00:00Z"
             );
         }
-        for wrong in ["", "5", "m", "-3s", "3x", "0", "5M", "9999999999999d"] {
+        for wrong in [
+            "",
+            "5",
+            "m",
+            "-3s",
+            "3x",
+            "0",
+            "5M",
+            "01-01-20",
+            "9999999999999d",
+        ] {
             assert!(parse_time(wrong).is_err(), "{wrong}");
         }
     }

@@ -61,6 +61,41 @@ fn run_ok(arguments: &[&str], answer: Value) -> (Request, String) {
     (served.join().expect("the node answered"), printed)
 }
 
+#[test]
+fn interrupted_upload_names_the_size_limit() {
+    let (url, served) = fake_node::node_with_small_limit();
+    let metadata = "x".repeat(100_000);
+    let arguments = [
+        "trunk",
+        "in",
+        "create",
+        "--numbers",
+        "+14155550100",
+        "--metadata",
+        &metadata,
+    ];
+    let error = run(&url, &arguments).0.expect_err("too large").to_string();
+    assert!(error.contains("http.max_body_bytes"), "{error}");
+    served.join().expect("the node was asked twice");
+}
+
+#[test]
+fn every_option_with_commas_uses_the_list_parser() {
+    let root = Cli::command();
+    let mut pending = vec![&root];
+    while let Some(command) = pending.pop() {
+        for argument in command.get_arguments() {
+            assert_eq!(
+                argument.get_value_delimiter(),
+                None,
+                "give {} the type `Vec<List>`",
+                argument.get_id()
+            );
+        }
+        pending.extend(command.get_subcommands());
+    }
+}
+
 /// The JSON of a message with these fields. The generated types also write the others, with their defaults.
 fn with_defaults<T: DeserializeOwned + Serialize>(fields: Value) -> Value {
     to_json(&serde_json::from_value::<T>(fields).expect("fields of the message"))

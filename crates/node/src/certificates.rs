@@ -8,6 +8,7 @@ use humantime::format_rfc3339;
 use tandem_health::{Check, Problem};
 use tandem_sip_io::{CertFiles, Tls, TlsError, TlsFiles, Validity};
 use tandem_telemetry::instruments;
+use tandem_user_files::Pem;
 use x509_parser::extensions::GeneralName;
 
 use crate::config::Config;
@@ -83,8 +84,8 @@ pub fn expiry_problems(tls: &Tls, renewed: Option<&Path>) -> Vec<Problem> {
 /// The name to use in place of `host`, if that is an address and the certificate has only DNS names.
 pub(crate) fn certified_name(file: &Path, host: &str) -> Option<String> {
     host.trim_matches(['[', ']']).parse::<IpAddr>().ok()?;
-    let (_, pem) = x509_parser::pem::parse_x509_pem(&std::fs::read(file).ok()?).ok()?;
-    let certificate = pem.parse_x509().ok()?;
+    let chain = Pem::read(file).ok()?.certificates().ok()?;
+    let (_, certificate) = x509_parser::parse_x509_certificate(chain.first()?).ok()?;
     let mut names = Vec::new();
     for name in &certificate
         .subject_alternative_name()

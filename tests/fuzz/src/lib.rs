@@ -10,6 +10,8 @@ mod steps;
 mod targets;
 
 // These modules are included as source, because they are private, and their crates would take minutes to instrument.
+#[path = "../../../crates/calls/gateway/src/routing/answer.rs"]
+mod answer;
 #[path = "../../../crates/media/turn/src/auth.rs"]
 mod auth;
 #[path = "../../../crates/media/rtc-io/src/relay/datagram.rs"]
@@ -18,10 +20,14 @@ mod datagram;
 mod encoding;
 #[path = "../../../crates/media/turn/src/frame.rs"]
 mod frame;
+#[path = "../../../crates/cli/src/input/list_text.rs"]
+mod list_text;
 #[path = "../../../crates/media/turn/src/refusal.rs"]
 mod refusal;
 #[path = "../../../crates/media/rtc-io/src/relay/repair.rs"]
 mod repair;
+#[path = "../../../crates/calls/gateway/src/routing/restriction.rs"]
+mod restriction;
 #[path = "../../../crates/media/rtp-io/src/relay/seal.rs"]
 mod seal;
 #[path = "../../../crates/media/turn/src/session.rs"]

@@ -1,7 +1,7 @@
 //! The filters of a list by time, such as `DateCreated`, `DateCreated<` and `DateCreated>`.
 
 use tandem_api_base::ApiError;
-use tandem_model::{Timestamp, parse_day, parse_rfc3339, start_of_day};
+use tandem_model::{Timestamp, parse_time};
 
 use crate::form::Form;
 
@@ -46,12 +46,7 @@ impl TimeFilter {
 
 /// Times before 1970 and after 2554 count as these limits.
 fn unix_nanos(text: &str) -> Option<u64> {
-    let time = parse_rfc3339(text)
-        .or_else(|| parse_rfc3339(&format!("{text}Z")))
-        .or_else(|| parse_day(text).map(start_of_day))?;
-    // The parser would take `30-11-26` for a day in the year 30.
-    text.get(..4)?.parse::<u16>().ok()?;
-    Some(Timestamp::clamped(time).unix_nanos)
+    Some(Timestamp::clamped(parse_time(text)?).unix_nanos)
 }
 
 #[cfg(test)]

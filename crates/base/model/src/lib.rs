@@ -29,6 +29,7 @@ mod media;
 mod number;
 mod number_block;
 mod number_diff;
+mod number_search;
 mod numbering;
 mod opening_hours;
 mod options;
@@ -102,6 +103,7 @@ pub use media::{CodecChoice, MediaConfig, MediaEncryption};
 pub use number::{InvalidNumber, PhoneNumber, international, normalize};
 pub use number_block::{InvalidBlock, NumberBlock, Stem, StemForm, number_keys};
 pub use number_diff::{NumberDiff, missing_numbers};
+pub use number_search::NumberSearch;
 pub use numbering::ReceivedFormat;
 pub use numbering::{
     AllowedDestinations, DialledNumber, EmergencyNumbers, InvalidDestination,
@@ -153,7 +155,7 @@ pub use socket_url::{InvalidSocketUrl, SocketUrl};
 pub use speech_limits::{ServerAccess, SpeechLimits, SpeechUsage};
 pub use split::{InvalidSplit, Share, Split};
 pub use text::{Attributes, Headers};
-pub use time::{parse_day, parse_rfc3339, start_of_day};
+pub use time::{parse_day, parse_time, start_of_day};
 pub use timeline::{ApplicationStep, Digits, StepError, StepKind};
 pub use transcript::Transcript;
 pub use trunk::{

@@ -90,7 +90,7 @@ reasons! {
     /// The caller hung up.
     CallerHangup = "caller-hangup", Nobody, "The caller hung up.", "Nothing to do.";
     /// A client removed the participant.
-    Removed = "removed", Nobody, "A client removed the participant.", "Nothing to do.";
+    Removed = "removed", Nobody, "Somebody ended the call in the console, on the command line or through the API.", "Nothing to do.";
     /// A client deleted the room.
     RoomDeleted = "room-deleted", Nobody, "A client deleted the room.", "Nothing to do.";
     /// Another participant joined with the same identity.
@@ -101,8 +101,8 @@ reasons! {
     NoAck = "no-ack", Carrier, "The peer did not confirm the answer with an ACK.", "Check that the peer can reach the Contact address.";
     /// The call reached its maximum duration.
     MaxDuration = "max-duration", Nobody, "The call reached its maximum duration.", "Raise max_call_duration.";
-    /// The node is shutting down.
-    Draining = "draining", Node, "The gateway is shutting down.", "Use another gateway, or try again later.";
+    /// The node is drained or shutting down.
+    Draining = "draining", Node, "The gateway was drained or stopped.", "Use another gateway, or end the drain with `tandem cluster undrain ID`.";
     /// The node has not received the trunks and rules of its cluster.
     NotReady = "not-ready", Node, "The gateway has not received the trunks and rules yet.", "Use another gateway. /readyz of this one tells what it waits for.";
     /// The node has reached its limit of calls, or its records or copies have fallen behind.
@@ -128,7 +128,7 @@ reasons! {
     /// No gateway of the allowed regions responds.
     GatewaysAway = "gateways-away", Node, "No gateway in the country's regions responds.", "Check that the gateways are running and can reach this node; tandem cluster status shows them.";
     /// All gateways of the allowed regions are shutting down.
-    GatewaysDraining = "gateways-draining", Node, "All gateways in the country's regions are shutting down.", "Wait until one is back, or allow another region.";
+    GatewaysDraining = "gateways-draining", Node, "All gateways in the country's regions were drained or stopping.", "Undrain one, wait until one is back, or allow another region.";
     /// All gateways of the allowed regions have reached their limit of calls.
     GatewaysFull = "gateways-full", Node, "All gateways in the country's regions have reached their limit of calls or of load.", "Add a gateway there, raise limits.calls, or allow another region.";
     /// The callee hung up.
@@ -272,7 +272,7 @@ reasons! {
     /// The voice URL did not respond in time with a status of 2xx and at most 64 KiB.
     VoiceUrlFailed = "voice-url-failed", Application, "The voice URL did not respond in time with a status of 2xx and at most 64 KiB.", "Check the application at the URL that has failed. The call's trace has each request, with its status or error.";
     /// The TwiML of the call is malformed, or has a DTD.
-    TwimlInvalid = "twiml-invalid", Application, "The TwiML of the call is malformed, or has a DTD.", "Correct the document. The call's trace shows it, with the line and the element of the error.";
+    TwimlInvalid = "twiml-invalid", Application, "The TwiML of the call is malformed, is not in UTF-8, or has a DTD.", "Correct the document, and send it as UTF-8. The call's trace shows it, with the line and the element of the error.";
     /// The TwiML of the call has redirected too often in a row.
     TwimlLoop = "twiml-loop", Application, "The TwiML of the call has redirected too often in a row.", "Remove the loop of Redirect verbs. The call's trace has each request.";
     /// The TwiML of the call has a verb or an attribute that is not supported, or has a wrong value.
@@ -286,7 +286,7 @@ reasons! {
     /// The routing callback has not responded in time.
     RouteLate = "route-late", Application, "The routing callback has not responded in time. The call has followed its rule.", "Make the server faster, or raise tandem.route.timeout.";
     /// The answer of the routing callback is too large or wrong.
-    RouteBadAnswer = "route-bad-answer", Application, "The answer of the routing callback is too large or wrong. The call has followed its rule.", "Compare the answer with the guide; the call's record names the error.";
+    RouteBadAnswer = "route-bad-answer", Application, "The answer of the routing callback is too large or wrong. Only its refuse or pin has counted; otherwise the call has followed its rule.", "Compare the answer with the guide; the call's record names the error.";
     /// The routing callback has refused the call.
     RefusedByCallback = "refused-by-callback", Nobody, "The routing callback has refused the call.", "Nothing, if the application has meant it.";
     /// The dispatch rule refuses its calls.
@@ -312,7 +312,7 @@ reasons! {
     /// The file of a Play verb could not be fetched or decoded, and was left out.
     PromptFailed = "prompt-failed", Application, "The file of a Play verb could not be fetched or decoded, and was left out.", "Serve WAV or MP3 of at most 16 MiB and 10 minutes within 15 s. The call's trace has the URL and the error.";
     /// The speech service has failed, so the built-in voice has spoken.
-    SpeechFailed = "speech-failed", Node, "The speech service has failed, so the built-in voice has spoken.", "Ask the operator to check speech.url and speech.api_key.";
+    SpeechFailed = "speech-failed", Node, "The speech service has failed, so the built-in voice has spoken.", "Ask the operator to check speech.url, speech.model and speech.api_key.";
     /// The recording that the TwiML or the request of the call has asked for could not begin.
     RecordingFailed = "recording-failed", Node, "The recording that the TwiML or the request of the call has asked for could not begin.", "Ask the operator to check recordings.dir and the project's limits of recordings.";
     /// An agent that has spoken has left the peer without an answer.

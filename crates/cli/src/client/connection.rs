@@ -109,7 +109,7 @@ impl Connection {
         let Some(path) = variable("LIVEKIT_API_SECRET_FILE") else {
             return Ok(String::new());
         };
-        let text = std::fs::read_to_string(&path).map_err(|error| {
+        let text = tandem_user_files::read_text_file(&path).map_err(|error| {
             ClientError::Connection(format!(
                 "LIVEKIT_API_SECRET_FILE {path}: {error}; use --api-key and --api-secret, or in the Helm chart a pod that votes"
             ))

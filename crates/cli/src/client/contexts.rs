@@ -78,7 +78,8 @@ impl Contexts {
         let Some(path) = path().filter(|path| path.exists()) else {
             return Ok(Self::default());
         };
-        let text = fs::read_to_string(&path).map_err(|error| unusable(&path, error))?;
+        let text =
+            tandem_user_files::read_text_file(&path).map_err(|error| unusable(&path, error))?;
         // The full error would quote the line, which may have a secret.
         let parsed = toml::from_str(&text);
         let mut contexts: Self = parsed.map_err(|error| unusable(&path, error.message()))?;

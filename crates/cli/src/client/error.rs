@@ -46,6 +46,9 @@ pub enum ClientError {
         /// Details for programs, such as `field`, `reason` and `remedy`.
         meta: BTreeMap<String, String>,
     },
+    /// The request exceeds the limit of the node, or of a proxy before it.
+    #[error("the input is too large for one request, whose limit is http.max_body_bytes")]
+    TooLarge,
     /// The downloaded data cannot be written.
     #[error("the downloaded data cannot be written: {0}")]
     Write(std::io::Error),
@@ -96,6 +99,9 @@ impl ClientError {
                 "remove /console from the URL"
             }
             Self::NotTwirp { .. } => CHECK_URL,
+            Self::TooLarge => {
+                "send the files or the list in parts, or raise http.max_body_bytes of all nodes, and the limit of any proxy"
+            }
             Self::Unreadable(_) => COMPARE_RELEASES,
             Self::Write(_) => "check the free space on the disk",
             Self::Refused { meta, .. } if meta.contains_key("remedy") => &meta["remedy"],
@@ -243,6 +249,7 @@ pub(super) fn refusal(url: String, status: u16, answer: &[u8]) -> ClientError {
             let text: String = text.trim().chars().take(MAX_REFUSAL_CHARS).collect();
             refused(&json!({"code": "unauthenticated", "msg": text}))
         }
+        Ok(_) | Err(_) if status == 413 => ClientError::TooLarge,
         Ok(_) | Err(_) => ClientError::NotTwirp { url, status, start },
     }
 }

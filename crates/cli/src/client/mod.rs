@@ -15,7 +15,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::{Request, Uri};
+use http::{Request, StatusCode, Uri};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_rustls::{FixedServerNameResolver, HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client as HttpClient;
@@ -24,8 +24,9 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use tandem_http_client::OperatorConnector;
+use tandem_http_client::{OperatorConnector, USER_AGENT};
 use tandem_tasks::lock;
+use tandem_tls::TrustedCas;
 use tokio::runtime::{Builder, Runtime};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::timeout;
@@ -44,10 +45,12 @@ pub(crate) use self::received::{Received, field, set_field, to_json};
 const ESCAPED_IN_NAME: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-');
 /// Asks for a guard of this duration. In a response, it has the guarded revision.
 pub(crate) const GUARD_HEADER: &str = "tandem-guard";
-/// The User-Agent of requests. The history shows it with each change.
-const USER_AGENT: &str = concat!("tandem/", env!("CARGO_PKG_VERSION"));
 /// Timeout of most requests.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
+/// A smaller body fits into the socket's buffer, so its upload ends before any refusal.
+const MIN_LONG_UPLOAD_BYTES: usize = 16 << 10;
+/// A node that accepts the size waits for the body, so only this ends the check.
+const SIZE_CHECK_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout of requests that wait until a call is answered: the longest that a node grants.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(600);
 /// The node's own timeout is shorter by this margin, so that its error still arrives.
@@ -140,25 +143,14 @@ impl Client {
             .unwrap_or_default()
             .try_into()
             .map_err(|error| unusable(&format!("{base}: {error}")))?;
-        let builder = HttpsConnectorBuilder::new();
-        let provider = rustls::crypto::ring::default_provider();
-        let builder = if base.starts_with("https:") {
-            // Trusts this machine's root certificates; SSL_CERT_FILE names others.
-            builder
-                .with_provider_and_native_roots(provider)
-                .map_err(|error| unusable(&error))?
+        // Reading the system's CAs would delay each command.
+        let cas = if base.starts_with("https:") {
+            TrustedCas::public()
         } else {
-            // Plain HTTP must also work on machines without root certificates, where loading them would fail.
-            let config = rustls::ClientConfig::builder_with_provider(provider.into())
-                .with_safe_default_protocol_versions()
-                .map_err(|error| unusable(&error))?;
-            builder.with_tls_config(
-                config
-                    .with_root_certificates(rustls::RootCertStore::empty())
-                    .with_no_client_auth(),
-            )
+            TrustedCas::none()
         };
-        let connector = builder
+        let connector = HttpsConnectorBuilder::new()
+            .with_tls_config(cas.client_config())
             .https_or_http()
             .with_server_name_resolver(FixedServerNameResolver::new(name))
             .enable_http1()
@@ -378,20 +370,26 @@ impl Client {
         body: &Value,
     ) -> Result<(u16, Bytes), String> {
         let granted = limit.saturating_sub(ANSWER_MARGIN).as_millis();
-        let request = self
-            .request_with_headers()
-            .header("x-twirp-timeout-ms", granted.to_string())
-            .method(http::Method::POST)
-            .uri(url)
-            .header("content-type", "application/json")
-            .header("authorization", authorization)
-            .body(Full::from(body.to_string()))
+        let head = || {
+            self.request_with_headers()
+                .header("x-twirp-timeout-ms", granted.to_string())
+                .method(http::Method::POST)
+                .uri(url)
+                .header("content-type", "application/json")
+                .header("authorization", authorization)
+        };
+        let body = body.to_string();
+        let len = body.len();
+        let request = head()
+            .body(Full::from(body))
             .map_err(|error| error.to_string())?;
-        let response = self
-            .http
-            .request(request)
-            .await
-            .map_err(|error| root_cause(&error))?;
+        let response = match self.http.request(request).await {
+            Ok(response) => response,
+            Err(error) if !error.is_connect() && self.is_too_large(head(), len).await => {
+                return Ok((StatusCode::PAYLOAD_TOO_LARGE.as_u16(), Bytes::new()));
+            }
+            Err(error) => return Err(root_cause(&error)),
+        };
         self.report_warnings(response.headers());
         let guarded = response.headers().get(GUARD_HEADER);
         lock(&self.guarded)
@@ -402,6 +400,20 @@ impl Client {
             .await
             .map_err(|error| error.to_string())?;
         Ok((status, answer.to_bytes()))
+    }
+
+    /// Asks whether a body of `len` bytes would be refused, and never sends it (RFC 9110 §10.1.1). A node closes the
+    /// connection during an upload that is too large, and the failed write then hides its response.
+    async fn is_too_large(&self, head: http::request::Builder, len: usize) -> bool {
+        let question = head
+            .header("content-length", len)
+            .header("expect", "100-continue")
+            .body(Full::default());
+        let Some(question) = question.ok().filter(|_| len >= MIN_LONG_UPLOAD_BYTES) else {
+            return false;
+        };
+        let response = timeout(SIZE_CHECK_TIMEOUT, self.http.request(question)).await;
+        matches!(response, Ok(Ok(response)) if response.status() == StatusCode::PAYLOAD_TOO_LARGE)
     }
 
     /// The warnings of the last response.

@@ -174,10 +174,6 @@ fn explained(error: ClientError, loaded: &Loaded) -> CliError {
             );
         }
     }
-    if matches!(error, ClientError::NotTwirp { status: 413, .. }) {
-        let remedy = "apply the files in parts, or raise http.max_body_bytes of all nodes";
-        return CliError::new("the files are too large for one request", remedy);
-    }
     // The change may or may not have been applied. Repeating it is safe in both cases.
     if matches!(error, ClientError::Unreachable { .. }) {
         let remedy =

@@ -12,6 +12,7 @@ use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, methods};
 use crate::guard::RoutingArgs;
+use crate::input::{List, entries};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column, record, rows};
 use crate::output::{show, show_item};
@@ -120,8 +121,8 @@ pub struct RouteSetArgs {
     #[arg(value_name = "COUNTRY")]
     pub country: String,
     /// Regions that calls leave from, best first, separated by commas
-    #[arg(long, value_name = "REGIONS", value_delimiter = ',')]
-    pub regions: Vec<String>,
+    #[arg(long, value_name = "REGIONS")]
+    regions: Vec<List>,
     /// Keep every part of a call in these regions, and fail the call if that is not possible
     #[arg(long)]
     pub never_leave: bool,
@@ -162,7 +163,7 @@ fn set(args: &RouteSetArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let client = args.write.client()?;
     let mut request = SetCountryRouteRequest {
         country: args.country.clone(),
-        regions: args.regions.clone(),
+        regions: entries(&args.regions),
         policy: if args.never_leave {
             "never_leave"
         } else {

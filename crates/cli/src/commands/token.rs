@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use tandem_model::{AllowedDestinations, InvalidDestination};
+use tandem_model::AllowedDestinations;
 
 use crate::CliError;
 use crate::age::{from_unix_seconds, parse_duration};
 use crate::args::Common;
 use crate::client::token::sign_claims;
-use crate::input::{agents, pair};
+use crate::input::{List, agents, entries, given, pair};
 use crate::names::{NameOrId, Named};
 use crate::output::show;
 
@@ -80,16 +80,11 @@ struct Grants {
     #[arg(long)]
     sip_call: bool,
     /// Limit --sip-call to these trunks. Only names need a running node
-    #[arg(
-        long,
-        value_name = "NAMES|IDS",
-        value_delimiter = ',',
-        requires = "sip_call"
-    )]
-    sip_trunks: Option<Vec<NameOrId>>,
+    #[arg(long, value_name = "NAMES|IDS", requires = "sip_call")]
+    sip_trunks: Vec<List<NameOrId>>,
     /// Limit --sip-call to these countries and prefixes, such as DE,+1415
-    #[arg(long, value_name = "LIST", value_delimiter = ',', requires = "sip_call", value_parser = destination)]
-    sip_destinations: Option<Vec<String>>,
+    #[arg(long, value_name = "LIST", requires = "sip_call", value_parser = destinations)]
+    sip_destinations: Vec<List>,
 }
 
 pub(crate) fn run(
@@ -122,11 +117,9 @@ impl CreateArgs {
                 remedy,
             ));
         }
-        let id = |name| Named::ALLOWED_TRUNK.id_or_warn(&self.common.connection, name);
-        let trunks = grants
-            .sip_trunks
-            .as_ref()
-            .map(|names| names.iter().map(id).collect::<Result<Vec<_>, _>>())
+        let id = |name: NameOrId| Named::ALLOWED_TRUNK.id_or_warn(&self.common.connection, &name);
+        let trunks = given(&grants.sip_trunks)
+            .map(|names| names.into_iter().map(id).collect::<Result<Vec<_>, _>>())
             .transpose()?;
         let mut claims = json!({
             "sub": self.identity, "name": self.name, "metadata": self.metadata,
@@ -138,7 +131,7 @@ impl CreateArgs {
             },
             "sip": {
                 "read": grants.sip_read, "admin": grants.sip_admin, "call": grants.sip_call,
-                "trunks": trunks, "destinations": grants.sip_destinations,
+                "trunks": trunks, "destinations": given(&grants.sip_destinations),
             },
         });
         remove_unset(&mut claims);
@@ -146,8 +139,11 @@ impl CreateArgs {
     }
 }
 
-fn destination(text: &str) -> Result<String, InvalidDestination> {
-    AllowedDestinations::try_new(&[text]).map(|_| text.to_owned())
+fn destinations(value: &str) -> Result<List, String> {
+    let list: List = value.parse()?;
+    AllowedDestinations::try_new(&entries(std::slice::from_ref(&list)))
+        .map(|_| list)
+        .map_err(|error| error.to_string())
 }
 
 fn remove_unset(value: &mut Value) {

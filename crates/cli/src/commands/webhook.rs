@@ -13,6 +13,7 @@ use tandem_wire::document::Section;
 use crate::CliError;
 use crate::args::{Common, WriteArgs};
 use crate::client::{Client, ClientError, Connection, Received, field, methods, to_json};
+use crate::input::{List, entries};
 use crate::names::{NameOrId, Named};
 use crate::output::show;
 use crate::output::table::{Cell, Column, record};
@@ -76,12 +77,8 @@ pub enum WebhookCommand {
         #[arg(value_name = "URL")]
         receiver: String,
         /// Events to send, separated by commas; `livekit` sends all events in LiveKit's format
-        #[arg(
-            long,
-            value_delimiter = ',',
-            default_value = "call-started,call-answered,call-hangup"
-        )]
-        events: Vec<String>,
+        #[arg(long, default_value = "call-started,call-answered,call-hangup")]
+        events: Vec<List>,
         #[command(flatten)]
         write: WriteArgs,
     },
@@ -162,7 +159,7 @@ pub(crate) fn run(command: &WebhookCommand, out: &mut dyn Write) -> Result<(), C
             receiver,
             events,
             write,
-        } => create(receiver, events, write, out),
+        } => create(receiver, &entries(events), write, out),
         WebhookCommand::Delete { id, write } => {
             let id = Named::WEBHOOK.id(&write.common.connection, id)?;
             let request = DeleteWebhookRequest { id: id.clone() };

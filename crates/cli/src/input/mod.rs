@@ -3,6 +3,8 @@
 //! Options are structs that serialize to the fields of their message, so that one schema checks them and files.
 
 pub(crate) mod document;
+mod list;
+mod list_text;
 pub(crate) mod pointer;
 pub(crate) mod references;
 pub(crate) mod schema;
@@ -13,6 +15,7 @@ use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
 use self::document::Document;
+pub(crate) use self::list::{List, entries, given, joined, joined_or_empty, list};
 use self::references::resolve_password;
 use crate::CliError;
 
@@ -94,23 +97,6 @@ pub(crate) fn to_list_update(value: &mut Value) {
 /// Parses an option whose value is a whole message in JSON.
 pub(crate) fn json_object(text: &str) -> Result<Fields, serde_json::Error> {
     serde_json::from_str(text)
-}
-
-/// Serializes a repeated option. Each use has values separated by commas, or a JSON array such as `[]`.
-pub(crate) fn list<S: Serializer>(uses: &[String], serializer: S) -> Result<S::Ok, S::Error> {
-    let values = uses.iter().flat_map(|text| {
-        serde_json::from_str::<Vec<Value>>(text).unwrap_or_else(|_| {
-            text.split(',')
-                .map(str::trim)
-                .filter(|value| !value.is_empty())
-                .map(Value::from)
-                .collect()
-        })
-    });
-    // An unused option becomes null and leaves the field alone, whereas `""` becomes an empty list.
-    (!uses.is_empty())
-        .then(|| values.collect::<Value>())
-        .serialize(serializer)
 }
 
 /// Parses `NAME=VALUE` or `NAME: VALUE`.

@@ -2,7 +2,7 @@
 //! secret keeps the one that the cluster has. `$${` stands for `${`.
 
 use std::path::Path;
-use std::{env, fs, io};
+use std::{env, io};
 
 use serde_json::Value;
 use tandem_model::WebhookUrl;
@@ -159,14 +159,14 @@ pub(crate) fn expand(text: &str, is_secret: bool, folder: &Path) -> Result<Strin
 fn read(source: &str, folder: &Path) -> Result<Option<String>, Failure> {
     let value = match source.split_once(':') {
         Some(("env", name)) => env::var(name).ok(),
-        Some(("file", path)) => match fs::read_to_string(folder.join(path)) {
+        Some(("file", path)) => match tandem_user_files::read_text_file(folder.join(path)) {
             // Editors and `echo` end a file with a line break, which is not part of the value.
             Ok(text) => Some(text.trim_end_matches(['\r', '\n']).to_owned()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => {
                 return Err((
                     format!("{path} cannot be read: {error}"),
-                    "name a readable text file",
+                    "name a readable text file in UTF-8",
                 ));
             }
         },
@@ -177,6 +177,8 @@ fn read(source: &str, folder: &Path) -> Result<Option<String>, Failure> {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use serde_json::json;
 
     use super::*;

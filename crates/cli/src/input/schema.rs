@@ -200,10 +200,9 @@ fn scalar(value: &Value, kind: &Kind) -> Result<Value, &'static str> {
             "Duration" => parse_duration(&text)
                 .map(|duration| format!("{}s", duration.as_secs_f64()).into())
                 .map_err(|_| "a duration, such as 30s or 5m"),
-            "Timestamp" => check(
-                tandem_model::parse_rfc3339(&text).is_some(),
-                "a time, such as 2026-03-01T14:00:00Z",
-            ),
+            "Timestamp" => tandem_model::parse_time(&text)
+                .map(|time| time.to_string().into())
+                .ok_or("a time, such as 2026-03-01T14:00:00Z"),
             _ => check(value.is_object(), OBJECT),
         },
     }

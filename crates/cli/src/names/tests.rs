@@ -4,6 +4,7 @@ use clap::{Arg, CommandFactory};
 
 use super::NameOrId;
 use super::fields::referent;
+use crate::input::List;
 use crate::tests::Cli;
 
 /// The words by which an argument, its option or its placeholder shows that it takes an object with a name.
@@ -77,9 +78,15 @@ fn every_argument_for_an_object_takes_its_name() {
             let is_excepted = EXCEPTIONS
                 .iter()
                 .any(|(start, name)| path.starts_with(start) && *name == id);
-            if parsed == TypeId::of::<NameOrId>() || is_field {
+            if [TypeId::of::<NameOrId>(), TypeId::of::<List<NameOrId>>()]
+                .iter()
+                .any(|id| parsed == *id)
+                || is_field
+            {
                 resolved += 1;
-            } else if parsed == TypeId::of::<String>() && !is_excepted {
+            } else if (parsed == TypeId::of::<String>() || parsed == TypeId::of::<List>())
+                && !is_excepted
+            {
                 forgotten.push(format!("{path}{id}"));
             }
         }

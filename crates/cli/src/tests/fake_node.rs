@@ -32,6 +32,29 @@ pub(super) fn node_with_answers(answers: Vec<Value>) -> (String, JoinHandle<Vec<
     (url, served)
 }
 
+/// Starts a node that closes the connection during an upload, and refuses the size of the next request.
+pub(super) fn node_with_small_limit() -> (String, JoinHandle<()>) {
+    let (url, listener) = listen();
+    let served = std::thread::spawn(move || {
+        for answer in ["", "HTTP/1.1 413 x\r\ncontent-length: 0\r\n\r\n"] {
+            let (mut stream, _) = listener.accept().expect("a client comes");
+            let head: Vec<_> = BufReader::new(&stream)
+                .lines()
+                .map(|line| line.expect("a line"))
+                .take_while(|line| !line.is_empty())
+                .collect();
+            let declared = head
+                .iter()
+                .find_map(|line| line.strip_prefix("content-length: "));
+            assert!(declared.is_some_and(|len| len != "0"), "{head:?}");
+            stream
+                .write_all(answer.as_bytes())
+                .expect("the client listens");
+        }
+    });
+    (url, served)
+}
+
 fn listen() -> (String, TcpListener) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let url = format!("ws://{}", listener.local_addr().expect("an address"));

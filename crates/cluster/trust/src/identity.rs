@@ -4,10 +4,10 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::SystemTime;
 
-use rustls::pki_types::pem::PemObject as _;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, TrustAnchor};
+use rustls::pki_types::{CertificateDer, TrustAnchor};
 use rustls::sign::CertifiedKey;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use tandem_user_files::Pem;
 use webpki::EndEntityCert;
 
 use crate::certificate::{NodeCertificate, expiry};
@@ -46,11 +46,10 @@ impl Identity {
     /// Reads a chain of certificates and their key, both in PEM.
     pub(crate) fn from_pem(chain: &[u8], key: &[u8]) -> Result<Self, InvalidFiles> {
         let chain = certificates(chain, "cert")?;
-        let first = chain.first().ok_or("the file has no certificate in PEM");
-        let first = first.map_err(invalid("cert"))?.clone();
+        let first = chain.first().expect("a chain is never empty").clone();
         let parsed = EndEntityCert::try_from(&first).map_err(invalid("cert"))?;
         let expires_at = expiry(&first).ok_or("the certificate has no validity");
-        let key = PrivateKeyDer::from_pem_slice(key).map_err(invalid("key"))?;
+        let key = Pem::new(key).private_key().map_err(invalid("key"))?;
         let certified = CertifiedKey::from_der(chain, key, &tls::PROVIDER);
         let certified = Arc::new(certified.map_err(invalid("key"))?);
         Ok(Self {
@@ -86,8 +85,7 @@ fn certificates(
     pem: &[u8],
     part: &'static str,
 ) -> Result<Vec<CertificateDer<'static>>, InvalidFiles> {
-    let all: Result<_, _> = CertificateDer::pem_slice_iter(pem).collect();
-    all.map_err(invalid(part))
+    Pem::new(pem).certificates().map_err(invalid(part))
 }
 
 fn invalid<E: Display>(part: &'static str) -> impl Fn(E) -> InvalidFiles {

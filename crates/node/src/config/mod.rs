@@ -3,6 +3,7 @@
 //! [`Config`] and the structs in [`sections`] declare every key. Their derived JSON schema guides the reader, and is
 //! the source of `docs/reference/configuration.md`. This module opens no socket and no directory.
 
+mod cas;
 mod check;
 mod commented;
 mod domain;
@@ -21,7 +22,6 @@ pub mod values;
 mod warnings;
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 
@@ -81,12 +81,15 @@ pub fn load_with(
         file: file.unwrap_or(Path::new("the options")).to_owned(),
         mistakes,
     };
-    let text = file.map(fs::read_to_string).transpose().map_err(|error| {
-        failure(vec![SettingError {
-            position: None,
-            text: format!("cannot be read: {error}"),
-        }])
-    })?;
+    let text = file
+        .map(tandem_user_files::read_text_file)
+        .transpose()
+        .map_err(|error| {
+            failure(vec![SettingError {
+                position: None,
+                text: format!("cannot be read: {error}"),
+            }])
+        })?;
     let folder = file.and_then(Path::parent).unwrap_or(Path::new(""));
     parse_with(&text.unwrap_or_default(), folder, adjust).map_err(failure)
 }
@@ -168,7 +171,7 @@ pub struct Config {
     pub secrets: Secrets,
     /// Logging.
     pub telemetry: Telemetry,
-    /// Access to `/metrics`. By default it is open, at the address of HTTP.
+    /// Access to `/metrics`. By default it is at the address of HTTP, for private networks and for keys of the default project.
     pub metrics: Metrics,
     /// Delivery of call events over HTTP.
     pub webhooks: Webhooks,

@@ -76,7 +76,7 @@ impl Invitation {
     pub(super) fn credential(&self) -> Result<Credential, JoinError> {
         let credential = match &self.credential {
             Some(CredentialSource::Token(text)) => Credential::from_token_text(text.reveal()),
-            Some(CredentialSource::TokenFile(path)) => std::fs::read_to_string(path)
+            Some(CredentialSource::TokenFile(path)) => tandem_user_files::read_text_file(path)
                 .map_err(|error| format!("--token-file {}: {error}", path.display()))
                 .and_then(|text| Credential::from_token_text(&text)),
             Some(CredentialSource::SecretFile(file)) => file
@@ -115,7 +115,7 @@ impl Invitation {
             region: config.node.region.as_str(),
             needs_vote,
         };
-        let http = config.webhooks.http_client().context("webhooks.ca")?;
+        let http = config.webhooks.http_client()?;
         Ok(self.enrol_when_available(&http, &applicant).await?)
     }
 

@@ -1,5 +1,6 @@
 //! One module for each target. Its corpus is the folder of the same name in `corpus`.
 
+mod answer;
 mod attributes;
 mod body;
 mod bot;
@@ -10,6 +11,7 @@ mod endpoint;
 mod masked;
 mod message;
 mod outgoing;
+mod postgres_url;
 mod proxy;
 mod registrar;
 mod registration;
@@ -24,6 +26,7 @@ mod transcript;
 mod turn;
 mod twiml;
 mod uri;
+mod user_file;
 mod via;
 mod websocket;
 
@@ -32,6 +35,7 @@ pub type Target = fn(&[u8]);
 
 /// All targets, with their names.
 pub const TARGETS: &[(&str, Target)] = &[
+    ("answer", answer::run),
     ("attributes", attributes::run),
     ("body", body::run),
     ("bot", bot::run),
@@ -42,6 +46,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("masked", masked::run),
     ("message", message::run),
     ("outgoing", outgoing::run),
+    ("postgres_url", postgres_url::run),
     ("proxy", proxy::run),
     ("registrar", registrar::run),
     ("registration", registration::run),
@@ -56,6 +61,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("turn", turn::run),
     ("twiml", twiml::run),
     ("uri", uri::run),
+    ("user_file", user_file::run),
     ("via", via::run),
     ("websocket", websocket::run),
 ];

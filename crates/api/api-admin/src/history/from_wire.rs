@@ -3,7 +3,7 @@
 use tandem_api_base::{ApiError, Code};
 use tandem_control_plane::JournalError;
 use tandem_control_plane::history::{Filter, History, ObjectKey, ObjectKind, Order};
-use tandem_model::{Revision, Timestamp, parse_rfc3339};
+use tandem_model::{Revision, Timestamp, parse_time};
 
 const DEFAULT_LIMIT: usize = 100;
 const MAX_LIMIT: usize = 1_000;
@@ -92,7 +92,7 @@ pub(super) fn point(
 /// Reads a point that is not a revision.
 pub(super) fn time(field: &'static str, text: &str) -> Result<Timestamp, ApiError> {
     let remedy = "write a revision such as 42, or a time such as 2026-03-01T14:00:00Z";
-    let time = parse_rfc3339(text).ok_or_else(|| invalid(field, text, remedy))?;
+    let time = parse_time(text).ok_or_else(|| invalid(field, text, remedy))?;
     // Times outside the range of a timestamp are clamped: they lie before or after all revisions.
     Ok(Timestamp::clamped(time))
 }

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use rustls::client::WantsClientCert;
-use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use rustls::{ClientConfig, ConfigBuilder, RootCertStore};
+use rustls::{ClientConfig, RootCertStore};
+use tandem_tls::{TrustedCas, client_builder};
+use tandem_user_files::{Pem, PemError};
 use tonic::transport::{ClientTlsConfig, Identity};
 
 use super::variables::{Variable, VariableError, Variables};
@@ -22,10 +22,10 @@ impl CollectorTls {
         let client = client_variables(variables)?;
         let roots = match variables.option("CERTIFICATE") {
             Some(file) => roots_in(&file)?,
-            None => system_roots()?,
+            None => RootCertStore::clone(TrustedCas::public().roots()),
         };
         let grpc = ClientTlsConfig::new().trust_anchors(roots.roots.clone());
-        let http = trusting(roots);
+        let http = client_builder().with_root_certificates(roots);
         let Some(client) = client else {
             let http = Arc::new(http.with_no_client_auth());
             return Ok(Self { grpc, http });
@@ -36,7 +36,10 @@ impl CollectorTls {
             .with_client_auth_cert(chain.certificates()?, key.private_key()?)
             .map_err(|_| client.key.refuse("name the key of the client certificate"))?;
         Ok(Self {
-            grpc: grpc.identity(Identity::from_pem(chain.content, key.content)),
+            grpc: grpc.identity(Identity::from_pem(
+                chain.content.as_str(),
+                key.content.as_str(),
+            )),
             http: Arc::new(http),
         })
     }
@@ -49,7 +52,7 @@ impl CollectorTls {
     pub(super) fn for_http(tls: Option<&Self>) -> Arc<ClientConfig> {
         match tls {
             Some(tls) => Arc::clone(&tls.http),
-            None => Arc::new(trusting(RootCertStore::empty()).with_no_client_auth()),
+            None => Arc::new(TrustedCas::none().client_config()),
         }
     }
 }
@@ -71,13 +74,6 @@ fn client_variables(variables: Variables<'_>) -> Result<Option<ClientVariables>,
     }
 }
 
-fn trusting(roots: RootCertStore) -> ConfigBuilder<ClientConfig, WantsClientCert> {
-    ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
-        .with_safe_default_protocol_versions()
-        .expect("ring supports the default versions")
-        .with_root_certificates(roots)
-}
-
 fn roots_in(variable: &Variable) -> Result<RootCertStore, VariableError> {
     let mut roots = RootCertStore::empty();
     for certificate in PemFile::read(variable)?.certificates()? {
@@ -87,22 +83,10 @@ fn roots_in(variable: &Variable) -> Result<RootCertStore, VariableError> {
     Ok(roots)
 }
 
-fn system_roots() -> Result<RootCertStore, VariableError> {
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    if roots.is_empty() {
-        return Err(VariableError::new(
-            "OTEL_EXPORTER_OTLP_CERTIFICATE",
-            "is not set, and this machine has no CA certificates: set it, or install ca-certificates",
-        ));
-    }
-    Ok(roots)
-}
-
 /// A file, and the variable that names it.
 struct PemFile<'a> {
     variable: &'a Variable,
-    content: Vec<u8>,
+    content: Pem,
 }
 
 impl<'a> PemFile<'a> {
@@ -111,21 +95,24 @@ impl<'a> PemFile<'a> {
         if variable.value().contains("-----BEGIN") {
             return Err(variable.refuse_secret("contains PEM: name a file with that content"));
         }
-        let content = std::fs::read(variable.value())
-            .map_err(|error| variable.refuse(&format!("{error}: name a readable file")))?;
+        let content =
+            Pem::read(variable.value()).map_err(|error| variable.refuse(&error.to_string()))?;
         Ok(Self { variable, content })
     }
 
     fn certificates(&self) -> Result<Vec<CertificateDer<'static>>, VariableError> {
-        let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&self.content).collect();
-        let all = all.ok().filter(|all| !all.is_empty());
-        all.ok_or_else(|| self.variable.refuse("name a file with certificates in PEM"))
+        self.content
+            .certificates()
+            .map_err(|error| self.refuse(&error))
     }
 
     fn private_key(&self) -> Result<PrivateKeyDer<'static>, VariableError> {
-        PrivateKeyDer::from_pem_slice(&self.content).map_err(|_| {
-            self.variable
-                .refuse("name a file with a private key in PEM")
-        })
+        self.content
+            .private_key()
+            .map_err(|error| self.refuse(&error))
+    }
+
+    fn refuse(&self, error: &PemError) -> VariableError {
+        self.variable.refuse(&error.to_string())
     }
 }

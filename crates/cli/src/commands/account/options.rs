@@ -1,6 +1,6 @@
 //! The options that set the fields of an account.
 
-use std::io;
+use std::io::{self, BufRead as _};
 
 use clap::Args;
 use serde::Serialize;
@@ -8,7 +8,7 @@ use tandem_model::IdSuffix;
 
 use crate::CliError;
 use crate::client::Connection;
-use crate::input::{Fields, from_options, list, map, pair};
+use crate::input::{Fields, List, from_options, list, map, pair};
 use crate::names::identify_fields;
 
 /// Fields of an account. An empty value removes a setting.
@@ -27,20 +27,20 @@ pub struct AccountOptions {
     #[arg(long)]
     identity: Option<String>,
     /// Admit only phones at these addresses or networks; "" admits all
-    #[arg(long, value_name = "NETWORKS")]
+    #[arg(long, value_name = "NETWORKS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    allowed_addresses: Vec<String>,
+    allowed_addresses: Vec<List>,
     /// Allow outside calls only to these countries or prefixes, such as US,+4930
-    #[arg(long, value_name = "DESTINATIONS")]
+    #[arg(long, value_name = "DESTINATIONS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    allowed_destinations: Vec<String>,
+    allowed_destinations: Vec<List>,
     /// Trunk for calls to outside numbers
     #[arg(long = "outbound-trunk", value_name = "NAME|ID")]
     outbound_trunk_id: Option<String>,
     /// Countries and short codes whose calls pass all rules and limits, such as US,933; "" uses the trunk's country
-    #[arg(long, value_name = "NUMBERS")]
+    #[arg(long, value_name = "NUMBERS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    emergency_numbers: Vec<String>,
+    emergency_numbers: Vec<List>,
     /// Admit phones only at the gateways of this region
     #[arg(long)]
     region: Option<String>,
@@ -93,11 +93,21 @@ impl AccountOptions {
         identify_fields(connection, &mut fields, |_| false)?;
         fields.extend(user.map(|user| ("user".to_owned(), user.into())));
         if self.password.as_deref() == Some("-") {
-            let line = io::stdin().lines().next().transpose()?;
-            fields.insert("password".to_owned(), line.unwrap_or_default().into());
+            fields.insert("password".to_owned(), first_line_of_input()?.into());
         }
         Ok(fields)
     }
+}
+
+/// Does not wait for the end of the input, so that a person can type the line.
+fn first_line_of_input() -> Result<String, CliError> {
+    let mut line = Vec::new();
+    io::stdin()
+        .lock()
+        .read_until(b'\n', &mut line)
+        .and_then(|_| tandem_user_files::read_text(line.as_slice()))
+        .map(|line| line.trim_end_matches(['\r', '\n']).to_owned())
+        .map_err(|error| CliError::Input(format!("--password: standard input: {error}")))
 }
 
 /// Sets and returns a random password: 70 bits, without characters that look alike.

@@ -1,7 +1,7 @@
 //! The file in which `call feed` keeps its position.
 
 use std::fmt::Display;
-use std::fs::{self, File, TryLockError};
+use std::fs::{File, TryLockError};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
@@ -23,13 +23,13 @@ impl CursorFile {
         }
         let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
         let lock = lock(&path)?;
-        let content = match fs::read(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+        let content = match tandem_user_files::read_text_file(&path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => String::new(),
             read => read.map_err(|error| unusable(&path, error))?,
         };
         Ok(Self {
             path,
-            cursor: String::from_utf8_lossy(&content).trim().to_owned(),
+            cursor: content.trim().to_owned(),
             _lock: lock,
         })
     }

@@ -11,6 +11,7 @@ use rcgen::{
     KeyUsagePurpose,
 };
 use serde_json::json;
+use tandem_user_files::Pem;
 
 use crate::CliError;
 use crate::output::table::record;
@@ -89,19 +90,21 @@ fn node(dir: &Path, name: &str, hosts: &[String]) -> Result<(String, String), Cl
         return Err(CliError::Input(text));
     }
     let file = dir.join(format!("{CA}.key"));
-    let pem = std::fs::read_to_string(&file).map_err(|error| {
+    let pem = std::fs::read(&file).map_err(|error| {
         let file = file.display();
         let dir = dir.display();
         CliError::Input(format!(
             "{file}: {error}: create the CA first, with `tandem cluster cert ca --dir {dir}`"
         ))
     })?;
-    let ca = KeyPair::from_pem(&pem).map_err(|error| {
-        let text = format!(
-            "{}: {error}: the file must contain a private key in PEM",
-            file.display()
-        );
-        CliError::Input(text)
+    let unusable = |cause: String| CliError::Input(format!("{}: {cause}", file.display()));
+    let ca = Pem::new(&pem)
+        .private_key()
+        .map_err(|error| unusable(error.to_string()))?;
+    let ca = KeyPair::try_from(&ca).map_err(|error| {
+        unusable(format!(
+            "{error}: use the key that `tandem cluster cert ca` has created"
+        ))
     })?;
     let names = std::iter::once(NODE_NAME.to_owned()).chain(hosts.iter().cloned());
     let mut params = CertificateParams::new(names.collect::<Vec<_>>()).map_err(|error| {

@@ -13,6 +13,7 @@ use crate::CliError;
 use crate::age::parse_duration;
 use crate::args::WriteArgs;
 use crate::client::methods;
+use crate::input::{List, entries};
 use crate::output::show;
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -63,8 +64,8 @@ pub struct CreateArgs {
     #[arg(long, value_name = "N", default_value_t = 1)]
     uses: u32,
     /// Admit only nodes of these regions, such as eu,us; all by default
-    #[arg(long, alias = "region", value_name = "LIST", value_delimiter = ',')]
-    regions: Vec<String>,
+    #[arg(long, alias = "region", value_name = "LIST")]
+    regions: Vec<List>,
     /// What it is for
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
@@ -94,7 +95,7 @@ fn create(args: &CreateArgs, out: &mut dyn Write) -> Result<(), CliError> {
             nanos: args.ttl.subsec_nanos().cast_signed(),
         }),
         uses: Some(args.uses),
-        regions: args.regions.clone(),
+        regions: entries(&args.regions),
         description: args.description.clone().unwrap_or_default(),
     };
     let created = args

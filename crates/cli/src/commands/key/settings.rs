@@ -7,8 +7,9 @@ use tandem_wire::admin::{
 use tandem_wire::well_known::Timestamp;
 
 use crate::CliError;
-use crate::age::{now, parse_date_or_time, parse_duration, to_timestamp};
+use crate::age::{now, parse_duration, to_timestamp};
 use crate::client::Connection;
+use crate::input::{List, entries, given};
 use crate::names::{NameOrId, Named};
 
 const LIMITS: &str = "Limits (0 or \"\" for none)";
@@ -29,11 +30,11 @@ pub(super) struct Settings {
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     all_projects: Option<bool>,
     /// Countries and prefixes that it may call, such as DE,+1415
-    #[arg(long, value_name = "LIST", value_delimiter = ',', help_heading = LIMITS)]
-    allowed_destinations: Option<Vec<String>>,
+    #[arg(long, value_name = "LIST", value_parser = List::<String>::parse_or_empty, help_heading = LIMITS)]
+    allowed_destinations: Vec<List>,
     /// Trunks and route sets that its calls may use; accounts allows registered phones
-    #[arg(long, value_name = "NAMES|IDS", value_delimiter = ',', help_heading = LIMITS)]
-    allowed_trunks: Option<Vec<NameOrId>>,
+    #[arg(long, value_name = "NAMES|IDS", value_parser = List::<NameOrId>::parse_or_empty, help_heading = LIMITS)]
+    allowed_trunks: Vec<List<NameOrId>>,
     /// Reject its changes of settings, and backups. It can still place and end calls, unless its role is viewer
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
     deny_changes: Option<bool>,
@@ -75,11 +76,7 @@ impl Settings {
     ) -> Result<CreateKeyRequest, CliError> {
         let allowed_trunks = self.trunk_ids(connection)?;
         let limits = KeyLimits {
-            allowed_destinations: self
-                .allowed_destinations
-                .map(list)
-                .unwrap_or_default()
-                .values,
+            allowed_destinations: entries(&self.allowed_destinations),
             allowed_trunks: allowed_trunks.unwrap_or_default().values,
             deny_changes: self.deny_changes.unwrap_or_default(),
             own_calls_only: self.own_calls_only.unwrap_or_default(),
@@ -109,7 +106,7 @@ impl Settings {
     ) -> Result<UpdateKeyRequest, CliError> {
         let allowed_trunks = self.trunk_ids(connection)?;
         let limits = KeyLimitsUpdate {
-            allowed_destinations: self.allowed_destinations.map(list),
+            allowed_destinations: given(&self.allowed_destinations).map(list),
             allowed_trunks,
             deny_changes: self.deny_changes,
             own_calls_only: self.own_calls_only,
@@ -133,9 +130,8 @@ impl Settings {
     }
 
     fn trunk_ids(&self, connection: &Connection) -> Result<Option<KeyLimitList>, CliError> {
-        self.allowed_trunks
-            .as_ref()
-            .map(|names| Named::ALLOWED_TRUNK.ids(connection, names).map(list))
+        given(&self.allowed_trunks)
+            .map(|names| Named::ALLOWED_TRUNK.ids(connection, &names).map(list))
             .transpose()
     }
 }
@@ -149,9 +145,7 @@ impl Expiry {
     }
 }
 
-/// An empty argument is the empty list.
-fn list(mut values: Vec<String>) -> KeyLimitList {
-    values.retain(|value| !value.is_empty());
+fn list(values: Vec<String>) -> KeyLimitList {
     KeyLimitList { values }
 }
 
@@ -160,7 +154,7 @@ fn parse_expiry(text: &str) -> Result<Expiry, String> {
         return Ok(Expiry::Never);
     }
     let after = || now().checked_add(parse_duration(text).ok()?).ok();
-    let time = parse_date_or_time(text).or_else(after);
+    let time = tandem_model::parse_time(text).or_else(after);
     time.map(Expiry::At).ok_or_else(|| {
         "write a duration such as 30d, a time such as 2027-03-01T14:00:00Z, or never".to_owned()
     })

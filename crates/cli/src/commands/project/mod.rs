@@ -16,6 +16,7 @@ use super::key;
 use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
+use crate::input::{List, entries};
 use crate::output::show;
 use crate::output::table::record;
 use crate::style::Style;
@@ -78,11 +79,11 @@ pub struct UpdateArgs {
     #[arg(long)]
     name: Option<String>,
     /// Reserve these numbers, prefixes and ranges too, and keep the others
-    #[arg(long, value_delimiter = ',', value_name = "NUMBERS")]
-    add_numbers: Vec<String>,
+    #[arg(long, value_name = "NUMBERS")]
+    add_numbers: Vec<List>,
     /// Stop reserving these, and keep the others
-    #[arg(long, value_delimiter = ',', value_name = "NUMBERS")]
-    remove_numbers: Vec<String>,
+    #[arg(long, value_name = "NUMBERS")]
+    remove_numbers: Vec<List>,
     #[command(flatten)]
     settings: Settings,
     #[command(flatten)]
@@ -224,8 +225,8 @@ fn update_numbers(args: UpdateArgs, out: &mut dyn Write) -> Result<(), CliError>
     }
     let request = ProjectNumbers {
         project: args.id,
-        add: args.add_numbers,
-        remove: args.remove_numbers,
+        add: entries(&args.add_numbers),
+        remove: entries(&args.remove_numbers),
     };
     let answer = args
         .write

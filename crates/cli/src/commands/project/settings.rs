@@ -4,6 +4,8 @@ use clap::Args;
 use tandem_model::with_project_limits;
 use tandem_wire::admin::{ProjectLimits, ProjectSettings, ProjectValues};
 
+use crate::input::{List, given};
+
 const LIMITS: &str = "Limits (0 for none)";
 
 /// An absent option keeps the field, and a list replaces the stored one.
@@ -13,11 +15,11 @@ pub(super) struct Settings {
     #[arg(long)]
     domain: Option<String>,
     /// Reserved numbers, prefixes (+4930*) and ranges (+4930100..+4930149); "" for none
-    #[arg(long, value_delimiter = ',')]
-    numbers: Option<Vec<String>>,
+    #[arg(long, value_parser = List::<String>::parse_or_empty)]
+    numbers: Vec<List>,
     /// Names or ids of your inbound trunks, outbound trunks and route sets that it may use; "" for none
-    #[arg(long, value_delimiter = ',', value_name = "TRUNKS")]
-    carriers: Option<Vec<String>>,
+    #[arg(long, value_parser = List::<String>::parse_or_empty, value_name = "TRUNKS")]
+    carriers: Vec<List>,
     /// Whether it may use trunks of its own; only operator-carriers lets them lead to your carriers [new projects: allowed]
     #[arg(long, value_parser = ["allowed", "forbidden", "operator-carriers"])]
     own_trunks: Option<String>,
@@ -28,8 +30,8 @@ pub(super) struct Settings {
     #[arg(long, value_parser = ["allowed", "forbidden"])]
     speech_server: Option<String>,
     /// Regions that its calls never leave; "" for all
-    #[arg(long, value_delimiter = ',')]
-    regions: Option<Vec<String>>,
+    #[arg(long, value_parser = List::<String>::parse_or_empty)]
+    regions: Vec<List>,
     #[command(flatten)]
     limits: LimitOptions,
 }
@@ -67,18 +69,17 @@ impl Settings {
             name,
             state: None,
             domain: self.domain,
-            numbers: self.numbers.map(list),
-            carriers: self.carriers.map(list),
+            numbers: list(&self.numbers),
+            carriers: list(&self.carriers),
             own_trunks: self.own_trunks,
             transcription: self.transcription,
             speech_server: self.speech_server,
-            regions: self.regions.map(list),
+            regions: list(&self.regions),
             limits: Some(self.limits.into_wire()),
         }
     }
 }
 
-fn list(mut values: Vec<String>) -> ProjectValues {
-    values.retain(|value| !value.is_empty());
-    ProjectValues { values }
+fn list(uses: &[List]) -> Option<ProjectValues> {
+    given(uses).map(|values| ProjectValues { values })
 }

@@ -17,7 +17,7 @@ use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::Client;
 use crate::guard::RoutingArgs;
-use crate::input::into_fields;
+use crate::input::{List, entries, into_fields};
 use crate::names::{NameOrId, Named, has_reference, identify_fields};
 use crate::output::created::created;
 use crate::output::table::record;
@@ -60,8 +60,8 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
     #[command(alias = "ls")]
     List {
         /// Only those with these names or ids
-        #[arg(long, value_name = "NAME|ID", value_delimiter = ',')]
-        id: Vec<NameOrId>,
+        #[arg(long, value_name = "NAME|ID")]
+        id: Vec<List<NameOrId>>,
         #[command(flatten)]
         filter: Filter,
         #[command(flatten)]
@@ -153,7 +153,7 @@ impl Resource {
                 ("Update", self.with_stored_groups(request, &write)?, write)
             }
             ResourceCommand::List { id, filter, view } => {
-                let ids = self.named.ids(&view.common.connection, &id)?;
+                let ids = self.named.ids(&view.common.connection, &entries(&id))?;
                 return list(ids, filter, &view, out);
             }
             ResourceCommand::Get { id, at, view } => {

@@ -9,6 +9,7 @@ use tandem_wire::well_known;
 use crate::CliError;
 use crate::age::parse_duration;
 use crate::client::Connection;
+use crate::input::joined_or_empty;
 use crate::names::Named;
 
 /// Options of `route-set create` and `route-set update`.
@@ -21,7 +22,7 @@ pub struct RouteSetOptions {
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     attempt_timeout: Option<Duration>,
     /// Statuses after which the next trunk is tried, separated by commas; "" restores 402,403,408,5xx
-    #[arg(long, value_name = "STATUSES")]
+    #[arg(long, value_name = "STATUSES", value_parser = joined_or_empty)]
     failover_statuses: Option<String>,
     /// Whether the next trunk is also tried after early media
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]

@@ -27,7 +27,7 @@ pub(super) struct DestinationOptions {
     #[arg(long, alias = "voice-url", value_name = "URL", group = "destination", value_parser = NonEmptyStringValueParser::new())]
     twiml: Option<String>,
     /// Ring the phones of these SIP accounts, separated by commas
-    #[arg(long, alias = "ring", value_name = "USERS", group = "destination", value_parser = NonEmptyStringValueParser::new())]
+    #[arg(long, alias = "ring", value_name = "USERS", group = "destination", value_parser = crate::input::joined)]
     phone: Vec<String>,
     /// Forward calls to this phone number, over --forward-trunk; "dialled" lets the PBX of --trunks dial out
     #[arg(long, value_name = "NUMBER", group = "destination", value_parser = NonEmptyStringValueParser::new())]

@@ -19,6 +19,7 @@ pub(super) use self::summary::with_callback;
 use super::resource::{Resource, ResourceCommand};
 use crate::CliError;
 use crate::client::methods;
+use crate::input::{List, entries};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column, Table};
 use crate::view::View;
@@ -78,8 +79,8 @@ pub enum RuleCommand {
 #[derive(Debug, Args)]
 pub struct RuleFilter {
     /// Only rules for one of these trunks
-    #[arg(long = "trunk", value_name = "NAME|ID", value_delimiter = ',')]
-    trunk_ids: Vec<NameOrId>,
+    #[arg(long = "trunk", value_name = "NAME|ID")]
+    trunk_ids: Vec<List<NameOrId>>,
 }
 
 pub(crate) fn run(command: RuleCommand, out: &mut dyn Write) -> Result<(), CliError> {
@@ -102,7 +103,8 @@ fn list_rules(
 ) -> Result<(), CliError> {
     let request = ListSipDispatchRuleRequest {
         dispatch_rule_ids: ids,
-        trunk_ids: Named::INBOUND_TRUNK.ids(&view.common.connection, &filter.trunk_ids)?,
+        trunk_ids: Named::INBOUND_TRUNK
+            .ids(&view.common.connection, &entries(&filter.trunk_ids))?,
         page: None,
     };
     view.show(

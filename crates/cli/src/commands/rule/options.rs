@@ -13,7 +13,7 @@ use super::summary;
 use crate::CliError;
 use crate::client::Connection;
 use crate::commands::resource::FieldOptions;
-use crate::input::{agents, list, pair, to_list_update};
+use crate::input::{List, agents, joined_or_empty, list, pair, to_list_update};
 
 /// Fields of a rule.
 #[derive(Debug, Args, Serialize)]
@@ -22,21 +22,17 @@ pub struct RuleOptions {
     #[arg(long)]
     name: Option<String>,
     /// Match only calls to these of your numbers, separated by commas; "" matches all
-    #[arg(long, alias = "number")]
+    #[arg(long, alias = "number", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    numbers: Vec<String>,
+    numbers: Vec<List>,
     /// Match only calls through these inbound trunks, separated by commas, ahead of rules for all trunks; "" matches all
-    #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS")]
+    #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    trunk_ids: Vec<String>,
+    trunk_ids: Vec<List>,
     /// Match only calls from these numbers, separated by commas; "" matches all
-    #[arg(
-        long = "callers",
-        visible_alias = "inbound-numbers",
-        value_name = "NUMBERS"
-    )]
+    #[arg(long = "callers", visible_alias = "inbound-numbers", value_name = "NUMBERS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    inbound_numbers: Vec<String>,
+    inbound_numbers: Vec<List>,
     /// Match no call, and only take those that continue at this rule as rule:NAME; =false undoes it
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     #[serde(skip)]
@@ -53,11 +49,11 @@ pub struct RuleOptions {
     #[serde(skip)]
     attributes: Vec<(String, String)>,
     /// Content types of SIP INFO with data, separated by commas, or none; "" takes the trunk's
-    #[arg(long, value_name = "TYPES")]
+    #[arg(long, value_name = "TYPES", value_parser = joined_or_empty)]
     #[serde(skip)]
     info_types: Option<String>,
     /// Pass these SIP headers of the caller on to callees, such as "User-to-User,X-*"; "" passes none
-    #[arg(long, value_name = "NAMES")]
+    #[arg(long, value_name = "NAMES", value_parser = joined_or_empty)]
     #[serde(skip)]
     pass_headers: Option<String>,
     /// Send this SIP header to callees; repeat for several. An empty value removes it
@@ -65,9 +61,9 @@ pub struct RuleOptions {
     #[serde(skip)]
     added_headers: Vec<(String, String)>,
     /// Keep every part of a call in these regions, separated by commas; "" allows all
-    #[arg(long, value_name = "REGIONS")]
+    #[arg(long, value_name = "REGIONS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    regions: Vec<String>,
+    regions: Vec<List>,
     /// Metadata of the caller, for your application
     #[arg(long, value_name = "TEXT")]
     metadata: Option<String>,

@@ -20,7 +20,7 @@ use self::profile::ProfileOptions;
 use crate::CliError;
 use crate::client::{Connection, Received, field, methods};
 use crate::commands::resource::{FieldOptions, Resource, ResourceCommand};
-use crate::input::{Fields, json_object, list};
+use crate::input::{Fields, List, entries, joined_or_empty, json_object, list};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -125,8 +125,14 @@ pub enum TrunkCommand {
 #[derive(Debug, Args)]
 pub struct TrunkFilter {
     /// Only trunks with one of these numbers
-    #[arg(long = "number", value_delimiter = ',')]
-    numbers: Vec<String>,
+    #[arg(long = "number")]
+    numbers: Vec<List>,
+}
+
+impl TrunkFilter {
+    fn into_numbers(self) -> Vec<String> {
+        entries(&self.numbers)
+    }
 }
 
 /// Fields of both kinds of trunk.
@@ -136,9 +142,9 @@ struct TrunkOptions {
     #[arg(long)]
     name: Option<String>,
     /// Your phone numbers, separated by commas; "" removes all. Inbound also +1510555* or FIRST..LAST
-    #[arg(long, alias = "number")]
+    #[arg(long, alias = "number", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    numbers: Vec<String>,
+    numbers: Vec<List>,
     /// Username for digest authentication
     #[arg(long = "auth-user", alias = "auth-username", value_name = "USER")]
     auth_username: Option<String>,
@@ -152,7 +158,7 @@ struct TrunkOptions {
     #[arg(long, value_name = "JSON", value_parser = json_object)]
     media: Option<Fields>,
     /// Content types of SIP INFO with data, separated by commas, or none; "" is application/json
-    #[arg(long, value_name = "TYPES")]
+    #[arg(long, value_name = "TYPES", value_parser = joined_or_empty)]
     info_types: Option<String>,
     /// Any text, for your application
     #[arg(long, value_name = "TEXT")]
@@ -188,9 +194,9 @@ impl TrunkOptions {
 #[derive(PartialEq, Default, Debug, Args, Serialize)]
 struct LimitOptions {
     /// Call and transfer only to these countries and prefixes, such as DE,+1415
-    #[arg(long, value_name = "LIST")]
+    #[arg(long, value_name = "LIST", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    allowed_destinations: Vec<String>,
+    allowed_destinations: Vec<List>,
     /// Most calls in a day (UTC); 0 removes the limit
     #[arg(long, value_name = "N")]
     calls_per_day: Option<u32>,
@@ -218,17 +224,17 @@ pub struct InboundOptions {
     #[serde(flatten)]
     trunk: TrunkOptions,
     /// Admit only calls from these IP addresses or networks of your carrier
-    #[arg(long, value_name = "NETWORKS")]
+    #[arg(long, value_name = "NETWORKS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    allowed_addresses: Vec<String>,
+    allowed_addresses: Vec<List>,
     /// Admit only these callers
-    #[arg(long, value_name = "NUMBERS")]
+    #[arg(long, value_name = "NUMBERS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    allowed_numbers: Vec<String>,
+    allowed_numbers: Vec<List>,
     /// Keep every part of a call in these regions, separated by commas; "" allows all
-    #[arg(long, value_name = "REGIONS")]
+    #[arg(long, value_name = "REGIONS", value_parser = List::<String>::parse_or_empty)]
     #[serde(serialize_with = "list")]
-    regions: Vec<String>,
+    regions: Vec<List>,
     /// Country whose national numbers the carrier sends, such as DE; "" removes it
     #[arg(long, value_name = "CODE")]
     number_country: Option<String>,
@@ -236,7 +242,7 @@ pub struct InboundOptions {
     #[arg(long, value_name = "NAME")]
     called_number_header: Option<String>,
     /// Algorithms of challenges: md5 (default), md5,sha-256, sha-256,md5 or sha-256
-    #[arg(long, value_name = "ALGORITHMS")]
+    #[arg(long, value_name = "ALGORITHMS", value_parser = joined_or_empty)]
     digests: Option<String>,
     /// Name in the carrier's TLS certificate, for connections that Tandem opens; "" removes it
     #[arg(long, value_name = "HOST")]
@@ -333,7 +339,7 @@ fn list_inbound(
 ) -> Result<(), CliError> {
     let request = ListSipInboundTrunkRequest {
         trunk_ids,
-        numbers: filter.numbers,
+        numbers: filter.into_numbers(),
         page: None,
     };
     view.show(
@@ -358,7 +364,7 @@ fn list_outbound(
 ) -> Result<(), CliError> {
     let request = ListSipOutboundTrunkRequest {
         trunk_ids,
-        numbers: filter.numbers,
+        numbers: filter.into_numbers(),
         page: None,
     };
     view.show(

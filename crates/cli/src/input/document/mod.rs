@@ -3,10 +3,11 @@
 mod loader;
 
 use std::collections::HashMap;
+use std::io;
 use std::path::Path;
-use std::{fs, io};
 
 use serde_json::Value;
+use tandem_user_files::{read_text, read_text_file};
 
 use super::pointer::snake;
 use super::schema;
@@ -27,11 +28,11 @@ impl Document {
     /// Reads the documents of a file, or of standard input for `-`.
     pub(crate) fn read(file: &Path) -> Result<Vec<Self>, CliError> {
         let (name, text) = if file == Path::new("-") {
-            ("standard input".to_owned(), io::read_to_string(io::stdin()))
+            ("standard input".to_owned(), read_text(io::stdin()))
         } else {
-            (file.display().to_string(), fs::read_to_string(file))
+            (file.display().to_string(), read_text_file(file))
         };
-        let remedy = "name a YAML or JSON file, or - for standard input";
+        let remedy = "name a YAML or JSON file in UTF-8, or - for standard input";
         let text =
             text.map_err(|error| CliError::new(format!("{name} cannot be read: {error}"), remedy))?;
         Self::parse(&name, &text)
@@ -42,9 +43,7 @@ impl Document {
     /// An unquoted value is a number only if it reads the same when it is written again, so `+4930` and `0123` keep
     /// all their characters.
     pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<Self>, CliError> {
-        // Some editors on Windows begin a file with a byte order mark.
-        loader::load(name, text.trim_start_matches('\u{feff}'))
-            .map_err(|mistake| CliError::Mistakes(vec![mistake]))
+        loader::load(name, text).map_err(|mistake| CliError::Mistakes(vec![mistake]))
     }
 
     /// The line of the value at a JSON pointer, or else of its nearest parent.

@@ -5,7 +5,7 @@
 //! and also the file of the key ring (`store.rs`).
 
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Write as _};
 use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
@@ -26,15 +26,14 @@ pub(super) fn replace(path: &Path, text: &str) -> io::Result<()> {
     sync_name(path)
 }
 
-fn read(mut file: File) -> io::Result<VaultKey> {
+fn read(file: File) -> io::Result<VaultKey> {
     let mode = file.metadata()?.permissions().mode();
     if mode & 0o077 != 0 {
         let text = "other users can read the key file: run chmod 600 on it";
         return Err(io::Error::new(io::ErrorKind::InvalidData, text));
     }
-    let mut text = String::new();
-    file.read_to_string(&mut text)?;
-    text.parse()
+    tandem_user_files::read_text(file)?
+        .parse()
         .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
 }
 

@@ -65,15 +65,15 @@ impl SecretFile {
     }
 
     fn text(&self) -> io::Result<String> {
-        let mut text = String::new();
+        let mut bytes = Vec::new();
         let len = File::open(&self.path)?
             .take(MAX_FILE_LEN as u64 + 1)
-            .read_to_string(&mut text)?;
+            .read_to_end(&mut bytes)?;
         if len > MAX_FILE_LEN {
             let cause = format!("the file has more than {MAX_FILE_LEN} bytes: remove old secrets");
             return Err(io::Error::other(cause));
         }
-        Ok(text)
+        tandem_user_files::read_text(bytes.as_slice())
     }
 
     pub(super) fn error(&self, cause: impl std::fmt::Display) -> SecretFileError {

@@ -18,11 +18,11 @@ use std::time::SystemTime;
 use arc_swap::ArcSwap;
 use rustls::client::Resumption;
 use rustls::crypto::{CryptoProvider, ring};
-use rustls::pki_types::pem::{self, PemObject as _};
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
+use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig};
+use tandem_user_files::{Pem, PemError};
 
 pub(crate) use failure::failure_of;
 pub(crate) use layer::TlsLayer;
@@ -94,13 +94,13 @@ impl Current {
 /// The certificates cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum TlsError {
-    /// A file cannot be read, or is not PEM.
-    #[error("{file}: {source}: use a PEM file that this process can read", file = .file.display())]
+    /// A file cannot be read, or lacks its certificate or key.
+    #[error("{file}: {fault}", file = .file.display())]
     File {
         /// The path of the file.
         file: PathBuf,
         /// The reason.
-        source: pem::Error,
+        fault: PemError,
     },
     /// The chain is empty or invalid, or the key belongs to another certificate.
     #[error("{cert} with {key}: {source}: use a certificate chain that begins with the own certificate, and the key of that certificate",
@@ -254,10 +254,7 @@ fn certified_key(
     files: &CertFiles,
     provider: &CryptoProvider,
 ) -> Result<Arc<CertifiedKey>, TlsError> {
-    let key = PrivateKeyDer::from_pem_file(&files.key).map_err(|source| TlsError::File {
-        file: files.key.clone(),
-        source,
-    })?;
+    let key = read_pem(&files.key, Pem::private_key)?;
     CertifiedKey::from_der(certificates(&files.cert)?, key, provider)
         .map(Arc::new)
         .map_err(|source| pair_fault(files, source))
@@ -312,11 +309,7 @@ fn verifier(files: &TlsFiles, provider: &CryptoProvider) -> Result<DomainVerifie
     let ca = files.ca.iter().map(|file| (file, Setting::Ca));
     let extra_ca = files.extra_ca.iter().map(|file| (file, Setting::ExtraCa));
     for (file, setting) in ca.chain(extra_ca) {
-        let trusted = certificates(file)?;
-        if trusted.is_empty() {
-            return Err(no_authority(file, "it has no certificate"));
-        }
-        trusted
+        certificates(file)?
             .into_iter()
             .try_for_each(|certificate| verifier.trust(certificate, setting))
             .map_err(|error| no_authority(file, error))?;
@@ -333,11 +326,15 @@ fn pair_fault(files: &CertFiles, source: rustls::Error) -> TlsError {
 }
 
 fn certificates(file: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-    CertificateDer::pem_file_iter(file)
-        .and_then(Iterator::collect)
-        .map_err(|source| TlsError::File {
+    read_pem(file, Pem::certificates)
+}
+
+fn read_pem<T>(file: &Path, part: fn(&Pem) -> Result<T, PemError>) -> Result<T, TlsError> {
+    Pem::read(file)
+        .and_then(|pem| part(&pem))
+        .map_err(|fault| TlsError::File {
             file: file.to_owned(),
-            source,
+            fault,
         })
 }
 

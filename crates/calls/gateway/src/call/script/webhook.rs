@@ -194,11 +194,17 @@ fn read(
         tracing::warn!(%call, ?url, status = %response.status(), "the voice URL has failed");
         return Err(ReasonCode::VoiceUrlFailed);
     }
+    let text = tandem_user_files::decode(response.body()).map_err(|error| {
+        step.fail(StepError::Invalid, error);
+        step.line = error.line.try_into().ok();
+        tracing::warn!(%call, ?url, %error, "the voice URL has sent invalid TwiML");
+        ReasonCode::TwimlInvalid
+    })?;
     // Handlers of an `action` often respond with nothing.
-    if response.body().trim_ascii().is_empty() {
+    if text.trim_ascii().is_empty() {
         return Ok(Document::default());
     }
-    tandem_twiml::parse(&String::from_utf8_lossy(response.body()), Some(&url)).map_err(|error| {
+    tandem_twiml::parse(text, Some(&url)).map_err(|error| {
         step.fail(StepError::Invalid, error.problem);
         step.line = error.line;
         step.element = error.element.unwrap_or_default().into();
