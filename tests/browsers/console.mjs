@@ -187,7 +187,7 @@ async function editing() {
   await api("UpdateSIPDispatchRule", {sip_dispatch_rule_id, update: {metadata: "tier 1"}});
   await see("revision 7");
   await review();
-  await see("Saving overwrites the change of metadata.");
+  await see("Your changes are added to that.");
   await see(/^\d+ of \d+ recent calls? would be routed differently/);
   await field("Comment").fill("Rename the rooms für Köln");
   await field("Guard: undo this change if calls fail").check();
@@ -201,6 +201,7 @@ async function editing() {
     await confirm("Save", "Compare with now");
     await see("Rename the rooms für Köln");
   });
+  assert.equal((await storedRule("Support")).metadata, "tier 1");
   await inspect("rule");
 
   await open("trunks/inbound_trunk/new");
@@ -491,12 +492,12 @@ async function projects() {
   await inspect("projects");
 
   await button(/^Enter p-/).click();
-  await see(/^Leave p-/);
+  await see("Leave Dental practice");
   await see("No calls yet.");
   await inspect("project-overview");
   await page.goto(new URL("#/cluster", page.url()).href);
   await see("in the default project");
-  await Promise.all([page.waitForEvent("load"), button(/^Leave p-/).click()]);
+  await Promise.all([page.waitForEvent("load"), button("Leave Dental practice").click()]);
   await follow("Projects");
   await see("Dental practice");
   await follow("Cluster");

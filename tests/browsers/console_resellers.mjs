@@ -83,13 +83,13 @@ async function createProject(customer) {
   customer.id = id;
 }
 
-async function raiseLimit({id}) {
+async function raiseLimit({id, name}) {
   const before = await api("GetProject", {id});
   await button(`Edit ${id}`).click();
   await dialog.getByText("Limits", {exact: true}).click();
   await field("Calls at once").fill("30");
   await button("Save", dialog).click();
-  await see(`Saved ${id}.`);
+  await see(`Saved ${name}.`);
   const after = await api("GetProject", {id});
   assert.deepEqual(after, {...before, limits: {...before.limits, concurrent_calls: 30}, updated_at: after.updated_at});
 }

@@ -11,6 +11,7 @@ test("warnings come from both the message and the header", () => {
 
 test("polls and dry runs are not writes", () => {
   assert.equal(isWrite("tandem.admin.v1.Admin/ClusterStatus", {}), false);
+  assert.equal(isWrite("tandem.admin.v1.Admin/ResolveName", {}), false);
   assert.equal(isWrite("tandem.admin.v1.Admin/Apply", {dry_run: true}), false);
   assert.equal(isWrite("tandem.admin.v1.Admin/CreateProject", {}), true);
 });

@@ -1,10 +1,16 @@
 import {render} from "preact";
 import {loadIssuer, returnFromProvider} from "./api/provider";
 import {reloadHolder, token} from "./api/session";
+import {SecretDialog} from "./forms/secret";
 import {Shell} from "./shell/Shell";
 import {SignInPage} from "./shell/SignIn";
 
-const Console = () => (token.value ? <Shell /> : <SignInPage />);
+const Console = () => (
+  <>
+    {token.value ? <Shell /> : <SignInPage />}
+    <SecretDialog />
+  </>
+);
 
 // The back button can revive the console of another project, with its token, even after the user has signed out.
 addEventListener("pageshow", ({persisted}) => persisted && location.reload());

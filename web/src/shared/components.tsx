@@ -1,7 +1,7 @@
 // Bootstrap's components, for both pages.
 import type {LucideIcon} from "lucide-preact";
 import type {ComponentChildren, ComponentProps} from "preact";
-import {useId} from "preact/hooks";
+import {useId, useLayoutEffect} from "preact/hooks";
 
 export type Tone = "success" | "warning" | "danger" | "primary" | "secondary";
 export type Parent = {children?: ComponentChildren};
@@ -71,6 +71,9 @@ export function Empty({children}: Parent) {
   return <p class="text-body-secondary text-center m-0 px-3 py-5">{children}</p>;
 }
 
+/** A browser cannot show the error of a field in a folded group. */
+export const unfold = (field: Element) => field.closest("details")?.setAttribute("open", "");
+
 /** A form that never navigates. `onSubmit` receives the values of its named fields. */
 export function Form({
   onSubmit,
@@ -82,7 +85,7 @@ export function Form({
     onSubmit(Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>);
   };
   return (
-    <form class={layout} onSubmit={submit}>
+    <form class={layout} onSubmit={submit} onInvalidCapture={({target}) => unfold(target as Element)}>
       {children}
     </form>
   );
@@ -92,6 +95,8 @@ export interface FieldProps {
   label: string;
   hint?: string;
   error?: string;
+  /** Why the typed text cannot be read. Unlike `error`, it keeps the form from being submitted. */
+  problem?: string;
   name?: string;
   value?: string;
   defaultValue?: string;
@@ -116,7 +121,8 @@ export interface FieldProps {
 export function Field({
   label,
   hint,
-  error,
+  problem,
+  error = problem,
   onValue,
   secret,
   dateTime,
@@ -127,7 +133,8 @@ export function Field({
   ...rest
 }: FieldProps) {
   const id = useId();
-  const note = error ?? hint;
+  const note = problem ?? error ?? hint;
+  useLayoutEffect(() => (document.getElementById(id) as HTMLInputElement | null)?.setCustomValidity(problem ?? ""));
   const control = {
     id,
     class: `${options ? "form-select" : "form-control"} ${error ? "is-invalid" : ""}`,

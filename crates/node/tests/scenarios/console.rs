@@ -98,6 +98,16 @@ fn key_is_created_changed_and_revoked() {
 
 #[test]
 #[ignore = "needs LiveKit's SDKs and Node.js"]
+fn forms_lose_no_edit_and_no_secret() {
+    require_packages();
+    let cluster = Cluster::start();
+    // A follower, so that each save and its request key are forwarded.
+    let http = cluster.http(1);
+    Script::start_behind(http, http, cluster.path(), "console_forms.mjs", "").wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
 fn reseller_onboards_three_customers() {
     require_packages();
     let data = tempfile::tempdir().expect("a folder");
@@ -110,5 +120,42 @@ fn reseller_onboards_three_customers() {
         "",
     );
     script.wait_for("onboarded");
+    script.wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
+fn searches_find_and_screens_say_what_is_so() {
+    require_packages();
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &["--answer", "at-once"]);
+    let script = "console_searches.mjs";
+    let mut script = Script::start_behind(node.http, node.http, data.path(), script, "");
+    script.wait_for("numbers");
+    script.wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs and Node.js"]
+fn cluster_page_agrees_with_the_command_line_in_outages() {
+    require_packages();
+    let mut cluster = Cluster::start();
+    let http = cluster.http(1);
+    let mut script = Script::start_behind(http, http, cluster.path(), "console_outages.mjs", "");
+    script.wait_for("restart 3");
+    cluster.kill(2);
+    let loss = serde_json::json!([{
+        "check": "calls-lost", "project": "", "source": "", "text": "calls were cut off", "count": 1,
+        "remedy": "Run `tandem call list --reason draining`.",
+        "occurred_unix_nanos": tandem_telemetry::now().unix_nanos,
+    }]);
+    std::fs::write(cluster.folder(2).join("losses.json"), loss.to_string()).expect("written");
+    cluster.restart(2);
+    script.wait_for("kill 3");
+    cluster.kill(2);
+    script.wait_for("kill 1");
+    cluster.kill(0);
+    script.wait_for("start 1");
+    cluster.restart(0);
     script.wait();
 }

@@ -2,7 +2,7 @@
 import type {Problem} from "./messages";
 
 /** The warnings of these methods are about partial results, which their pages report themselves. */
-const READS = /\/(List|Get|Explain|Trace|WhatIf|Diff|ClusterStatus)/;
+const READS = /\/(List|Get|Explain|Trace|WhatIf|Diff|ClusterStatus|ResolveName|Diagnose|Export|RunPolicyTests)/;
 
 export const isWrite = (method: string, body: {dry_run?: boolean}) => !READS.test(method) && !body.dry_run;
 

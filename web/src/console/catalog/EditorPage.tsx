@@ -3,18 +3,24 @@ import {useEffect, useState} from "preact/hooks";
 import {Alert, Badge, Button, Card, Empty, Field, Form, Segments} from "../../shared/components";
 import type {CatalogObject, Settings} from "../api/messages";
 import {useAction, useQuery} from "../api/query";
+import {Conflicts} from "../forms/Conflicts";
+import type {Choices} from "../forms/merge";
+import {save, untilCurrent} from "../forms/save";
 import {GuardField} from "../history/Guards";
 import {MENU_KEY, WAIT_MUSIC, WAIT_TIMEOUT, withCreated, withTargetOnly} from "../rules/exits";
 import {link, route} from "../shell/location";
 import {CommentField, Confirm} from "../ui/dialogs";
-import {Failure, Loaded, dismissWarnings, problemsOf, toast} from "../ui/feedback";
+import {FormFailure, Loaded, dismissWarnings, problemsOf, toast} from "../ui/feedback";
+import {capitalized} from "../ui/format";
 import {Page} from "../ui/layout";
 import {DESTINATIONS, destinationOf, type DestinationKind} from "./destination";
-import {finish, parseDraft, toText, useDraft, type Creation, type Draft} from "./draft";
+import {parseDraft, toText, useDraft, type Creation, type Draft} from "./draft";
+import {toEditable} from "./filters";
 import {ACCOUNT, DISPATCH_RULE, objectLink, type Kind} from "./kinds";
 import {loadObject, titleOf} from "./objects";
-import {ReviewView, review, save, type Review} from "./Review";
+import {ReviewView, review, type Review} from "./Review";
 import {RuleFields} from "./RuleFields";
+import {isWithin} from "./setting";
 import {SettingFields} from "./SettingFields";
 
 /** `id` is empty for a new object. */
@@ -24,6 +30,8 @@ interface Target {
 }
 
 interface EditorProps extends Target {
+  /** Absent for a new object. */
+  stored?: CatalogObject;
   draft: Draft;
   keep(draft: Draft): void;
   /** `saved` is absent if the user has discarded the draft. */
@@ -36,26 +44,60 @@ function checkAccounts({destination}: Draft, {dispatch_rule}: CatalogObject) {
     throw new Error("No phone would ring: select at least one under “Ring accounts”, or create an account there.");
 }
 
-function Editor({kind, id, draft, keep, onLeave}: EditorProps) {
+/** The label of the field for a path in an object, which begins with its kind or with its options. */
+function labelOf(kind: Kind, [first, ...rest]: string[]) {
+  const path = [...(first.endsWith("_options") ? ["options"] : []), ...rest].join(".");
+  if (rest[1]?.startsWith(MENU_KEY)) return exitLabel(rest[1])!;
+  const setting = kind.settings.find((setting) => isWithin(path, setting));
+  const within = setting ? rest.slice(setting.parent && first === kind.name ? 2 : 1) : [];
+  return setting ? [setting.label, ...within].join(", ") : path || capitalized(first);
+}
+
+function Editor({kind, id, stored, draft, keep, onLeave}: EditorProps) {
   const object = parseDraft(kind, draft.text);
   const isBroken = object instanceof Error;
   const [view, setView] = useState(isBroken ? "json" : "form");
-  const reviewing = useAction(async () => {
+  const [reviewed, setReviewed] = useState<Review>();
+  const [choices, setChoices] = useState<Choices>({});
+  const plan = async (choices: Choices) => {
     if (isBroken) throw object;
     checkAccounts(draft, object);
-    return review(kind, id, finish(kind, id, object), draft.revision);
-  });
-  const reviewed = reviewing.data;
-  const record = async (reviewed: Review, guard?: string) => {
-    const saved = await save(reviewed, draft.comment, guard);
-    toast(`Saved as revision ${saved.revision}${guard ? `, and guarded for ${guard}` : ""}.`);
-    // A new name also changes the rules that lead to this one, so the first change may be one of theirs.
-    onLeave({id: id || saved.changes[0]?.id, object: reviewed.draft.objects[0]});
+    return review({kind, id, object, since: draft.revision}, choices);
+  };
+  const closeReview = () => {
+    setReviewed(undefined);
+    setChoices({});
+  };
+  const reviewing = useAction(() =>
+    plan(choices).then(setReviewed, (error) => {
+      // The form shows the error at its field.
+      closeReview();
+      throw error;
+    }),
+  );
+  const isStale = reviewed !== undefined && reviewed.choices !== choices;
+  useEffect(() => void (isStale && reviewing.run()), [isStale, reviewing.busy]);
+  const record = ({guard}: Record<string, string>) => {
+    let next = reviewed;
+    return untilCurrent(async () => {
+      const current = next ?? (await plan(choices));
+      next = undefined;
+      if (!current.plan) {
+        setReviewed(current);
+        return false;
+      }
+      const options = {comment: draft.comment, guard, expected: current.plan.revision};
+      const saved = await save("Apply", {draft: current.draft}, options);
+      toast(`Saved as revision ${saved.revision}${guard ? `, and guarded for ${guard}` : ""}.`);
+      // A new name also changes the rules that lead to this one, so the first change may be one of theirs.
+      onLeave({id: id || saved.changes[0]?.id, object: current.draft.objects[0]});
+      return true;
+    });
   };
   const onChange = (next: CatalogObject, destination?: DestinationKind) =>
     keep({...draft, text: toText(next), destination});
   const fields = (object: CatalogObject) => {
-    const form = {kind, isNew: !id, object, problems: problemsOf(reviewing.error), onChange};
+    const form = {kind, isNew: !id, object, stored, problems: problemsOf(reviewing.error), onChange};
     return kind === DISPATCH_RULE ? (
       <RuleFields {...form} chosen={draft.destination} onCreate={(creating) => keep({...draft, creating})} />
     ) : (
@@ -84,7 +126,7 @@ function Editor({kind, id, draft, keep, onLeave}: EditorProps) {
         ) : (
           fields(object)
         )}
-        <Failure error={reviewing.error} />
+        <FormFailure error={reviewing.error} />
         <div class="actions justify-content-end border-top pt-3">
           <Button onClick={() => onLeave()}>Discard</Button>
           <Button type="submit" look="primary" busy={reviewing.busy}>
@@ -96,10 +138,16 @@ function Editor({kind, id, draft, keep, onLeave}: EditorProps) {
         <Confirm
           title="Review changes"
           verb="Save"
-          disabled={reviewed.plan.changes.length === 0}
-          onConfirm={({guard}) => record(reviewed, guard)}
-          onClose={reviewing.reset}
+          disabled={isStale || !reviewed.plan?.changes.length}
+          onConfirm={record}
+          onClose={closeReview}
         >
+          <Conflicts
+            conflicts={reviewed.conflicts}
+            choices={choices}
+            labelOf={(path) => labelOf(kind, path)}
+            onChoices={setChoices}
+          />
           <ReviewView review={reviewed} />
           <CommentField value={draft.comment} onValue={(comment) => keep({...draft, comment})} />
           <GuardField />
@@ -222,7 +270,8 @@ export function EditorPage({kind, id}: Target) {
   const {draft: unsaved, keep, discard} = useDraft(kind, draftId);
   const blank = {object: {[kind.name]: {...kind.initial, ...(number && ruleFor(number, trunk))}}, revision: undefined};
   const query = useQuery("revision", async () => (id ? loadObject(kind, id) : blank));
-  const {object, revision} = query.data ?? {};
+  const {object: stored, revision} = query.data ?? {};
+  const object = stored && toEditable(kind, stored);
   const draft: Draft | undefined =
     unsaved ?? (object && {text: toText(object), comment: "", revision, destination: id ? undefined : "agent"});
   const leave: EditorProps["onLeave"] = (saved) => {
@@ -243,7 +292,7 @@ export function EditorPage({kind, id}: Target) {
   return (
     <div class="editor vstack gap-3">
       {draft ? (
-        <Editors {...{kind, id, draftId, draft, keep}} onLeave={leave}>
+        <Editors {...{kind, id, draftId, draft, keep}} stored={id ? object : undefined} onLeave={leave}>
           {page}
         </Editors>
       ) : (

@@ -1,23 +1,23 @@
 import {Pencil, Phone, Trash2} from "lucide-preact";
 import {Alert, Badge, Card, Empty, type Tone} from "../../shared/components";
 import {PhoneSettings, Phones} from "../accounts/Phones";
-import {admin, noteWrite, request} from "../api/client";
+import {admin} from "../api/client";
 import type {CatalogObject, TrunkHealth} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
 import {RulePath} from "../paths/PathPicture";
 import {PeriodPicker} from "../statistics/period";
 import {TrunkStats} from "../statistics/TrunkStats";
-import {GuardField, guardHeaders} from "../history/Guards";
 import {Timeline} from "../history/Timeline";
 import {CarrierCard} from "../numbers/CarrierCard";
 import {TrunkNumbers} from "../numbers/NumberTable";
 import {HoursCard, canClose} from "../rules/HoursSwitch";
 import {link} from "../shell/location";
-import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
-import {Loaded, toast} from "../ui/feedback";
+import {DialogButton} from "../ui/dialogs";
+import {Loaded} from "../ui/feedback";
 import {capitalized, count} from "../ui/format";
 import {Facts, Page, Table, type Column} from "../ui/layout";
+import {DeleteDialog} from "./DeleteDialog";
 import {destinationOf} from "./destination";
 import {INBOUND_TRUNK, objectLink, type Kind} from "./kinds";
 import {loadLent} from "./lent";
@@ -88,24 +88,8 @@ function SettingList({kind, object}: {kind: Kind; object: CatalogObject}) {
   return <Facts facts={Object.fromEntries([["Destination", destination], ...known, ...others])} />;
 }
 
-function WriteActions({kind, id, title}: {kind: Kind; id: string; title: string}) {
-  const remove = async ({comment, guard}: Record<string, string>) => {
-    const {headers} = await request(
-      kind.deleteMethod,
-      {[kind.deleteField ?? kind.idField]: id},
-      {headers: {"Tandem-Comment": encodeURIComponent(comment), ...(await guardHeaders(guard))}},
-    );
-    location.hash = link(kind.section);
-    noteWrite(headers.get("Tandem-Revision") ?? "0");
-    toast(`Deleted ${title}.`);
-  };
-  const dialog = (close: () => void) => (
-    <Confirm title={`Delete ${title}?`} verb="Delete" destructive onConfirm={remove} onClose={close}>
-      New calls no longer use this {kind.label}. You can restore it from the history.
-      <CommentField />
-      <GuardField />
-    </Confirm>
-  );
+function WriteActions({kind, id, object}: {kind: Kind; id: string; object: CatalogObject}) {
+  const dialog = (close: () => void) => <DeleteDialog kind={kind} object={object} onClose={close} />;
   return (
     <>
       <DialogButton icon={Trash2} dialog={dialog}>
@@ -141,7 +125,7 @@ export function ObjectPage({kind, id}: {kind: Kind; id: string}) {
           Show calls
         </a>
       )}
-      {object && may.value.write && <WriteActions kind={kind} id={id} title={title} />}
+      {object && may.value.write && <WriteActions kind={kind} id={id} object={object} />}
     </>
   );
   return (

@@ -1,56 +1,80 @@
 // The step between editing and saving: the plan, and its effect on recent calls.
 import {Alert} from "../../shared/components";
 import {ApiError} from "../../shared/twirp";
-import {admin, dryRun, noteWrite} from "../api/client";
+import {admin, dryRun} from "../api/client";
 import type {CatalogObject, WhatIf} from "../api/messages";
 import {useQuery} from "../api/query";
 import {partiesOf} from "../calls/CallTable";
 import {describeRouting} from "../calls/ExplanationView";
+import {areResolved, type Choices} from "../forms/merge";
+import {untilCurrent} from "../forms/save";
 import {PlanView} from "../history/Changes";
-import {guardHeaders} from "../history/Guards";
 import {Loaded, Missing} from "../ui/feedback";
-import {Prose, count, number} from "../ui/format";
+import {count, number} from "../ui/format";
+import {finish} from "./draft";
+import {toEditable, withEmptied, withFilters} from "./filters";
 import type {Kind} from "./kinds";
+import {loadObject} from "./objects";
+import {rebase} from "./rebase";
 
 const MAX_EXAMPLE_CALLS = 3;
-/** Writes of other users may come between a plan and its recording this often. */
-const MAX_SAVE_ATTEMPTS = 3;
 
 export type Review = Awaited<ReturnType<typeof review>>;
 
-/** Plans the change of the object `id`, which was read at the revision `since`. `id` is empty for a new object. */
-export async function review(kind: Kind, id: string, object: CatalogObject, since?: string) {
-  const draft = {objects: [object]};
-  const plan = await dryRun("Apply", {draft});
-  // Apply finds objects by name, so a new object would silently replace an old one.
-  if (!id && plan.changes[0]?.action !== "create") {
-    throw new Error(
-      `Another ${kind.label} has this ${kind.settings[0].name}. Choose another, or edit the existing one.`,
-    );
-  }
-  const concurrent = id ? (await admin("Diff", {kind: kind.name, id, from: since, to: plan.revision})).changes : [];
-  return {draft, plan, concurrent, affectsInboundCalls: Boolean(object.inbound_trunk ?? object.dispatch_rule)};
+export interface Edit {
+  kind: Kind;
+  /** Empty for a new object. */
+  id: string;
+  object: CatalogObject;
+  /** The revision at which editing began. */
+  since?: string;
 }
 
-/** Records exactly the reviewed changes. Revisions count for the whole catalog, so unrelated writes cause a retry. */
-export async function save({draft, plan}: Review, comment: string, guard?: string) {
-  const options = guard ? {headers: await guardHeaders(guard)} : undefined;
-  const effect = ({changes}: typeof plan) => JSON.stringify(changes.map(({action, fields}) => [action, fields]));
-  let current = plan;
-  for (let attempt = 0; attempt < MAX_SAVE_ATTEMPTS && effect(current) === effect(plan); attempt++) {
-    try {
-      const saved = await admin("Apply", {draft, comment, expected_revision: current.revision}, options);
-      noteWrite(saved.revision);
-      return saved;
-    } catch (error) {
-      if (!(error instanceof ApiError && error.code === "aborted")) throw error;
-      current = await dryRun("Apply", {draft});
-      // An earlier attempt was recorded, but its response was lost.
-      if (current.changes.length === 0) return current;
-    }
-  }
-  throw new Error("Another change was saved after this review. Your input is kept: cancel, and review it again.");
+const changesOf = async ({kind, id}: Edit, from?: string, to?: string) =>
+  from === to ? [] : (await admin("Diff", {kind: kind.name, id, from, to})).changes;
+
+/** The stored object with the user's changes, and the revision of the stored one. */
+async function merged(
+  edit: Edit,
+  choices: Choices,
+): Promise<ReturnType<typeof rebase> & {revision?: string; isMerged?: boolean}> {
+  const {kind, id, since} = edit;
+  const mine = finish(kind, id, edit.object);
+  if (!id) return {object: withFilters(kind, mine), conflicts: []};
+  const {object: stored, revision} = await loadObject(kind, id);
+  if (!stored)
+    throw new Error(
+      `This ${kind.label} was deleted while you edited it. Restore it in the history; your input is kept.`,
+    );
+  const theirs = finish(kind, id, toEditable(kind, stored));
+  const [change] = await changesOf(edit, since, revision);
+  if (!change) return {object: withFilters(kind, withEmptied(kind, mine, theirs)), conflicts: [], revision};
+  const {objects} = await admin("GetObjects", {kind: kind.name, id, at: since});
+  const base = finish(kind, id, toEditable(kind, objects[0]));
+  const secrets = change.fields
+    .filter(({after}) => after === "(secret)")
+    .map(({path}) => [kind.name, ...path.split(".")]);
+  const {object, conflicts} = rebase({base, mine: withEmptied(kind, mine, base), theirs}, choices, secrets);
+  return {object: withFilters(kind, object), conflicts, revision, isMerged: true};
 }
+
+/** Plans the user's changes on top of the present state. There is no plan while a conflict lacks its choice. */
+export const review = (edit: Edit, choices: Choices) =>
+  untilCurrent(async () => {
+    const {kind, id} = edit;
+    const {object, revision, ...merge} = await merged(edit, choices);
+    const draft = {objects: [object]};
+    const plan = areResolved(merge.conflicts, choices) ? await dryRun("Apply", {draft}) : undefined;
+    // Apply finds objects by name, so a new object would silently replace an old one.
+    if (!id && plan?.changes[0]?.action !== "create") {
+      throw new Error(
+        `Another ${kind.label} has this ${kind.settings[0].name}. Choose another, or edit the existing one.`,
+      );
+    }
+    if (id && plan && (await changesOf(edit, revision, plan.revision)).length > 0)
+      throw new ApiError("aborted", "The object has changed again.");
+    return {...merge, choices, draft, plan};
+  });
 
 function Effect({effect: {changed, replayed, calls, ...gaps}}: {effect: WhatIf}) {
   const title =
@@ -77,17 +101,18 @@ function Replay({draft}: Pick<Review, "draft">) {
   return <Loaded query={query}>{(effect) => <Effect effect={effect} />}</Loaded>;
 }
 
-export function ReviewView({review: {draft, plan, concurrent, affectsInboundCalls}}: {review: Review}) {
-  const overwritten = concurrent.flatMap(({fields}) => fields.map(({path}) => `\`${path}\``)).join(", ");
+/** The effect on calls comes before the plan, which may be long. */
+export function ReviewView({review: {draft, plan, isMerged}}: {review: Review}) {
+  if (!plan) return null;
+  const [{inbound_trunk, dispatch_rule}] = draft.objects;
   return (
-    <>
-      {overwritten && (
-        <Alert tone="danger" title="This object was changed while you edited it">
-          <Prose text={`Saving overwrites the change of ${overwritten}.`} />
-        </Alert>
+    <PlanView {...plan}>
+      {(inbound_trunk ?? dispatch_rule) && plan.changes.length > 0 && (
+        <Replay key={JSON.stringify(draft)} draft={draft} />
       )}
-      <PlanView {...plan} />
-      {affectsInboundCalls && plan.changes.length > 0 && <Replay draft={draft} />}
-    </>
+      {isMerged && (
+        <Alert tone="primary">This object was changed while you edited it. Your changes are added to that.</Alert>
+      )}
+    </PlanView>
   );
 }

@@ -6,6 +6,7 @@ import {admin} from "../api/client";
 import type {RouteChoice, Settings} from "../api/messages";
 import {useAction} from "../api/query";
 import {PlanView} from "../calls/PlanView";
+import {CountField} from "../forms/fields";
 import {Failure} from "../ui/feedback";
 import {Table, type Column} from "../ui/layout";
 import {useOutboundTargetsWithIds} from "./names";
@@ -14,8 +15,6 @@ import {useOutboundTargets} from "./objects";
 import {fromRows, toRows, type TargetRow} from "./targets";
 
 const PERCENT = new Intl.NumberFormat("en", {style: "percent"});
-
-const toNumber = (text: string) => (/\d/.test(text) ? Number(text.replace(/\D/g, "")) : undefined);
 
 export function Targets({routes}: {routes: Settings[]}) {
   const trunks = useOutboundTargetsWithIds(toRows(routes).map(({trunk_id = ""}) => trunk_id));
@@ -99,17 +98,17 @@ export function TargetFields({
           value={row.trunk_id ?? ""}
           onValue={(trunk_id) => change({trunk_id})}
         />
-        <Field
+        <CountField
           label="Priority"
           placeholder="0"
           value={String(row.priority ?? "")}
-          onValue={(text) => change({priority: toNumber(text)})}
+          onValue={(priority) => change({priority})}
         />
-        <Field
+        <CountField
           label="Weight"
           placeholder="1"
           value={String(row.weight ?? "")}
-          onValue={(text) => change({weight: toNumber(text)})}
+          onValue={(weight) => change({weight})}
         />
         <Button
           icon={Trash2}

@@ -2,7 +2,7 @@
 import {useMemo, useState} from "preact/hooks";
 import {Alert, Checkbox} from "../../shared/components";
 import type {CatalogObject, Settings} from "../api/messages";
-import {isTargetOnly, withTargetOnly} from "../rules/exits";
+import {ROUTE_FORWARD, ROUTE_TRUNK, TARGET_ONLY, isTargetOnly, trunkUsers} from "../rules/exits";
 import {HoursFields} from "../rules/HoursFields";
 import {MenuKeys} from "../rules/MenuKeys";
 import {ringingAdvice, type Advice} from "../rules/ringing";
@@ -92,7 +92,9 @@ function ruleControl(setting: Setting, {rule, onRule, ...binding}: RuleBinding) 
           <Checkbox
             label={label}
             checked={isTargetOnly(rule)}
-            onValue={(isOnly) => onRule(withTargetOnly(rule, isOnly))}
+            onValue={(isOnly) =>
+              binding.onAttributes({...binding.attributes, [TARGET_ONLY]: isOnly ? "true" : undefined})
+            }
           />
           <small>It gets calls from a menu or as a fallback, and has no numbers of its own.</small>
         </div>
@@ -124,9 +126,17 @@ export function RuleFields({chosen, onChange, onCreate, ...form}: Props) {
   const isRequired = present !== destination || destination === "number";
   const needs = (setting: Setting) =>
     setting.neededBy === destination && !setting.unset ? isRequired : isImplied(setting, rule);
-  const applies = (setting: Setting) =>
-    !(setting.selectsCalls && isTargetOnly(rule)) || isSet(valueOf(form.kind, form.object, setting));
-  const settings = offered.filter(applies).map((setting) => (needs(setting) ? {...setting, required: true} : setting));
+  // Saving empties the lists of a target, and its priority only has to be visible.
+  const isHidden = (setting: Setting) =>
+    setting.selectsCalls &&
+    isTargetOnly(rule) &&
+    !(setting.type === "count" && isSet(valueOf(form.kind, form.object, setting)));
+  const [trunkOwner = ROUTE_FORWARD] = trunkUsers(rule.attributes ?? {});
+  const isElsewhere = ({name}: Setting) => name === ROUTE_TRUNK && trunkOwner !== ROUTE_FORWARD;
+  const settings = offered
+    .filter((setting) => !isHidden(setting))
+    .map((setting) => (needs(setting) ? {...setting, required: true} : setting))
+    .map((setting) => (isElsewhere(setting) ? {...setting, isPart: true} : setting));
   const onRule = (next: Settings) => onChange({...form.object, dispatch_rule: next}, destination);
   const binding: RuleBinding = {
     rule,

@@ -2,9 +2,13 @@
 import {useState} from "preact/hooks";
 import {Button, Checkbox, Field, type FieldProps} from "../../shared/components";
 import type {Settings} from "../api/messages";
+import {CountField, ListField} from "../forms/fields";
+import {ANY, EMPTIED, NONE, durationProblem} from "../forms/input";
 import {useKnownAgents} from "../rules/choices";
 import {Choices} from "../ui/Choices";
+import {Copyable} from "../ui/Copyable";
 import {ROOM_MODES, roomOf} from "./destination";
+import {FORGOTTEN} from "./draft";
 import {STORED, useOutboundTargets, type TrunkNames} from "./objects";
 import {TargetFields} from "./RouteSet";
 import type {Setting} from "./setting";
@@ -21,6 +25,12 @@ interface Binding<T> {
   onValue(value: T): void;
 }
 
+/** A placeholder shows as an empty field. */
+const secretText = (value: string) => ({
+  value: value === STORED || value === FORGOTTEN ? "" : value,
+  problem: value === FORGOTTEN ? "Type it again: the browser does not keep it over a reload." : undefined,
+});
+
 function SecretField({label, value = "", ...binding}: Binding<string> & {label: string}) {
   const isStored = value === STORED;
   return (
@@ -29,11 +39,11 @@ function SecretField({label, value = "", ...binding}: Binding<string> & {label: 
         label={label}
         secret
         autocomplete="new-password"
-        value={isStored ? "" : value}
-        placeholder={isStored ? "Unchanged" : "None"}
+        {...secretText(value)}
+        placeholder={isStored ? "Unchanged" : value ? "" : "None"}
         {...binding}
       />
-      {isStored && (
+      {(isStored || value === FORGOTTEN) && (
         <Button label={`Remove the ${label}`} onClick={() => binding.onValue("")}>
           Remove
         </Button>
@@ -60,13 +70,14 @@ function PasswordField({label, value = "", ...binding}: Binding<string> & {label
           secret={value !== generated}
           required={!isStored}
           autocomplete="new-password"
-          value={isStored ? "" : value}
+          {...secretText(value)}
           placeholder={isStored ? "Unchanged" : ""}
           {...binding}
         />
         <Button onClick={generate}>Generate</Button>
       </div>
       <div class="form-text">Copy it before you save: it is not shown again.</div>
+      {value === generated && <Copyable text={value} isSecret />}
     </div>
   );
 }
@@ -151,6 +162,28 @@ function MusicField({label, value = "", error, onValue}: Binding<string> & {labe
   );
 }
 
+/** Clearing the last box must not open a rule to all trunks, so a rule that names some has a box for that. */
+function TrunkChoices({
+  options,
+  isLimited,
+  value = [],
+  onValue,
+}: Binding<string[]> & {options: TrunkNames; isLimited: boolean}) {
+  const hint = isLimited
+    ? "Without a selection, the rule takes no calls."
+    : "Without a selection, the rule applies to all trunks, but a rule that names the call's trunk comes first.";
+  return (
+    <Choices
+      label="Trunks"
+      searchLabel="Find a trunk"
+      hint={hint}
+      options={isLimited ? new Map([[ANY, "Any trunk"], ...options]) : options}
+      value={value.filter((id) => id !== NONE)}
+      onValue={(ids) => onValue(ids.at(-1) === ANY ? [ANY] : ids.filter((id) => id !== ANY))}
+    />
+  );
+}
+
 export function OutboundField({value = "", hint, ...field}: FieldProps) {
   const targets = useOutboundTargets();
   const options = new Map([["", "None"]]);
@@ -179,33 +212,25 @@ export function SettingField({
     case "room":
       return <RoomFields {...binding} />;
     case "trunks":
-      return (
-        <Choices
-          label="Trunks"
-          searchLabel="Find a trunk"
-          hint="Without a selection, the rule applies to all trunks, but a rule that names the call's trunk comes first."
-          options={trunks}
-          {...binding}
-        />
-      );
+      return <TrunkChoices options={trunks} isLimited={unset === EMPTIED} {...binding} />;
     case "routes":
       return <TargetFields {...binding} />;
     case "duration":
       // The empty text is no duration, so an emptied field must be absent.
-      return <Field {...field} value={value ?? ""} onValue={(text) => onValue(text || undefined)} />;
+      return (
+        <Field
+          {...field}
+          problem={durationProblem(value)}
+          value={value ?? ""}
+          onValue={(text) => onValue(text || undefined)}
+        />
+      );
     case "secret":
       return <SecretField label={label} {...binding} />;
     case "password":
       return <PasswordField label={label} {...binding} />;
     case "count":
-      return (
-        <Field
-          {...field}
-          placeholder={setting.unset ?? "No limit"}
-          value={String(value || "")}
-          onValue={(text) => onValue(Number(text.replace(/\D/g, "")))}
-        />
-      );
+      return <CountField {...field} placeholder={unset ?? "No limit"} value={String(value || "")} />;
     case "agents":
       return <AgentFields label={label} hint={hint} required={required} {...binding} />;
     case "outbound":
@@ -230,15 +255,7 @@ export function SettingField({
         </div>
       );
     case "list":
-      return (
-        <Field
-          {...field}
-          rows={2}
-          hint={hint ?? "One in each line."}
-          value={value?.join("\n") ?? ""}
-          onValue={(text) => onValue(text.split("\n"))}
-        />
-      );
+      return <ListField {...field} value={value?.join("\n") ?? ""} onValue={(text) => onValue(text.split("\n"))} />;
     default:
       return <Field {...field} value={value ?? Object.keys(options ?? {})[0] ?? ""} />;
   }

@@ -2,8 +2,10 @@ import {Fragment, type ComponentChild} from "preact";
 import {useRef} from "preact/hooks";
 import type {Parent} from "../../shared/components";
 import type {CatalogObject, Problem} from "../api/messages";
+import {EMPTIED} from "../forms/input";
 import {KEYS} from "../rules/exits";
 import {AttributeFields} from "./AttributeFields";
+import {isFilter} from "./filters";
 import {FOLDED_GROUPS, valueOf, withValue, type Kind} from "./kinds";
 import {useTrunkNames} from "./objects";
 import {OTHER_ATTRIBUTES, isSet, isWithin, type Setting} from "./setting";
@@ -13,6 +15,7 @@ export interface FormProps {
   kind: Kind;
   isNew: boolean;
   object: CatalogObject;
+  stored?: CatalogObject;
   problems: Problem[];
 }
 
@@ -48,7 +51,18 @@ interface Props extends FormProps {
 }
 
 /** The fields of `settings`, in their groups. */
-export function SettingFields({kind, isNew, object, problems, settings, notes, summary, controlOf, onChange}: Props) {
+export function SettingFields({
+  kind,
+  isNew,
+  object,
+  stored,
+  problems,
+  settings,
+  notes,
+  summary,
+  controlOf,
+  onChange,
+}: Props) {
   const trunks = useTrunkNames(kind);
   // The kind's first setting identifies a new object, which has no id yet.
   const editable = isNew
@@ -79,7 +93,15 @@ export function SettingFields({kind, isNew, object, problems, settings, notes, s
         />
       );
     }
-    return <SettingField setting={setting} trunks={trunks} error={errorOf(setting)} {...binding} />;
+    const isLimited = stored && isFilter(setting) && isSet(valueOf(kind, stored, setting));
+    return (
+      <SettingField
+        setting={isLimited ? {...setting, unset: EMPTIED} : setting}
+        trunks={trunks}
+        error={errorOf(setting)}
+        {...binding}
+      />
+    );
   };
   const groups = [...new Set(editable.map(({group}) => group))];
   return groups.map((group) => {

@@ -2,8 +2,10 @@
 import {useState} from "preact/hooks";
 import type {CatalogObject, Settings} from "../api/messages";
 import {holder} from "../api/session";
+import {readCount, readLines} from "../forms/input";
+import {isTargetOnly, withTargetOnly} from "../rules/exits";
 import type {DestinationKind} from "./destination";
-import type {Kind} from "./kinds";
+import {valueOf, withValue, type Kind} from "./kinds";
 import {STORED} from "./objects";
 import {readSetting, withSetting, type Setting} from "./setting";
 import {joinRoutes} from "./targets";
@@ -30,7 +32,10 @@ export interface Draft {
 }
 
 const SECRET_FIELD =
-  /("(?:pin|url|\w*(?:password|secret|credentials|(?:access|account|signing)_?key|session_?token))"\s*:\s*")(?:[^"\\\n]|\\.)+/gi;
+  /("(?:pin|url|\w*(?:password|secret|credentials|(?:access|account|signing)_?key|session_?token))"\s*:\s*")((?:[^"\\\n]|\\.)+)/gi;
+
+/** Stands for a secret that the user had typed before a reload. */
+export const FORGOTTEN = "${type it again}";
 
 const LIST_TYPES: Setting["type"][] = ["list", "trunks", "agents", "routes"];
 
@@ -47,10 +52,8 @@ export function useDraft(kind: Kind, id: string) {
   const keep = (next: Draft) => {
     setDraft(next);
     drafts.set(key, next);
-    sessionStorage.setItem(
-      key,
-      JSON.stringify({...next, text: next.text.replace(SECRET_FIELD, (_, name) => name + STORED)}),
-    );
+    const text = next.text.replace(SECRET_FIELD, (_, name, value) => name + (value === STORED ? STORED : FORGOTTEN));
+    sessionStorage.setItem(key, JSON.stringify({...next, text}));
   };
   const discard = () => {
     setDraft(null);
@@ -76,12 +79,20 @@ export function parseDraft(kind: Kind, text: string): CatalogObject | Error {
   return wrong ? new Error(`"${wrong.name}" is not a list: put its values between [ and ].`) : object;
 }
 
-/** The object to send: without the blank lines of lists and the emptied agents, and with the id of the edited object. */
+/** The object to send: with the typed lists and counts as values, without emptied agents, and with its id. */
 export function finish(kind: Kind, id: string, object: CatalogObject): CatalogObject {
+  if (JSON.stringify(object).includes(FORGOTTEN))
+    throw new Error(`The reload has removed a secret that you had typed. Under JSON, replace ${FORGOTTEN}.`);
+  for (const setting of kind.settings.filter(({type}) => type === "count")) {
+    const typed = valueOf(kind, object, setting);
+    if (typeof typed === "string") object = withValue(kind, object, setting, readCount(typed, setting.label));
+  }
   let settings: Settings = {...object[kind.name], ...(id && {[kind.idField]: id})};
+  // The form keeps the numbers and trunks until now, in case the user clears the box again.
+  if (object.dispatch_rule && isTargetOnly(settings)) settings = withTargetOnly(settings, true);
   for (const setting of kind.settings.filter(({type}) => type === "list")) {
-    const lines = readSetting(settings, setting)?.map((line: unknown) => String(line).trim());
-    if (lines) settings = withSetting(settings, setting, lines.filter(Boolean));
+    const lines = readSetting(settings, setting)?.flatMap((line: unknown) => readLines(String(line)));
+    if (lines) settings = withSetting(settings, setting, lines);
   }
   for (const setting of kind.settings.filter(({type}) => type === "agents")) {
     const agents = readSetting(settings, setting)?.filter((agent?: Settings) => agent?.agent_name !== null);

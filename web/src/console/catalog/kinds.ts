@@ -185,7 +185,7 @@ export const ACCOUNT: Kind = {
     {group: "Access", name: "region", label: "Region", unset: "Any region"},
     {group: "Access", name: "disabled", label: "Disabled", type: "flag"},
     {group: "Outside calls", name: "outbound_trunk_id", label: "Outbound trunk", hint: "Its name or id."},
-    {group: "Outside calls", ...DESTINATIONS, hint: "Empty becomes the trunk's country. * allows all countries."},
+    {group: "Outside calls", ...DESTINATIONS, hint: "At first, the trunk's country. * allows all countries."},
     {
       group: "Outside calls",
       name: "emergency_numbers",

@@ -29,11 +29,12 @@ function loadCarrier(kinds: Kind[], id: string) {
   return carrier;
 }
 
-/** Includes the carriers that are lent to the project. Empty while they load. */
-function useCarriersWithIds(kinds: Kind[], ids: string[]): Trunks {
+/** Includes the carriers that are lent to the project. The names are "…" while they load. */
+export function useCarriersWithIds(kinds: Kind[], ids: string[]): Trunks {
   const wanted = [...new Set(ids)].filter((id) => id && id !== ACCOUNTS_TRUNK);
-  const {data = []} = useQuery("revision", () => Promise.all(wanted.map((id) => loadCarrier(kinds, id))), wanted);
-  return new Map(data.flatMap((carrier) => (carrier ? [[carrier.id, carrier]] : [])));
+  const {data, error} = useQuery("revision", () => Promise.all(wanted.map((id) => loadCarrier(kinds, id))), wanted);
+  const carriers = data ?? (error ? [] : wanted.map((id) => ({id, kind: kinds[0], name: "…"})));
+  return new Map(carriers.flatMap((carrier) => (carrier ? [[carrier.id, carrier]] : [])));
 }
 
 /** The names of the inbound trunks with these ids. */

@@ -1,12 +1,14 @@
 // The targets of a route set as rows, which is how people read and edit them.
 import type {Settings} from "../api/messages";
+import {readCount} from "../forms/input";
 
 export interface TargetRow {
   /** Empty for the default route. */
   prefix: string;
   trunk_id?: string;
-  priority?: number;
-  weight?: number;
+  /** A text while the user edits it, as is the weight. */
+  priority?: number | string;
+  weight?: number | string;
 }
 
 /** Accepts any list, because the user may have edited it as JSON. */
@@ -25,6 +27,8 @@ export function joinRoutes(routes: Settings[]) {
   const joined = new Map<string, Settings[]>();
   for (const {prefix, ...target} of toRows(routes)) {
     const key = prefix.trim();
+    for (const name of ["priority", "weight"] as const)
+      if (name in target) target[name] = readCount(target[name], name);
     joined.set(key, [...(joined.get(key) ?? []), target]);
   }
   return [...joined].map(([prefix, targets]) => ({prefix, targets}));

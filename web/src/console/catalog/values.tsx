@@ -1,9 +1,11 @@
 import {Badge} from "../../shared/components";
 import type {CatalogObject, RuleDestination, Settings} from "../api/messages";
+import {NONE} from "../forms/input";
 import {isTargetOnly, parseTarget} from "../rules/exits";
 import {greetingOf} from "../rules/voicemail";
 import {abridged, capitalized} from "../ui/format";
 import {DESTINATIONS, ROOM_MODES, roomOf, usesRoom, type DestinationKind} from "./destination";
+import {isFilter} from "./filters";
 import {valueOf, type Kind} from "./kinds";
 import {useOutboundTargetsWithIds} from "./names";
 import {TrunkLink} from "./ObjectLink";
@@ -34,6 +36,7 @@ export function showSetting(kind: Kind, object: CatalogObject, setting: Setting,
   const value = valueOf(kind, object, setting);
   const options = object.trunk_options ?? object.rule_options;
   if (setting.name === "numbers" && options?.idle) return <Badge tone="warning">None: idle</Badge>;
+  if (isFilter(setting) && String(value) === NONE) return <Badge tone="warning">None</Badge>;
   if (setting.selectsCalls && isTargetOnly(object.dispatch_rule))
     return setting.name === "numbers" && <Badge>Only a target</Badge>;
   if (setting.type === "target") return value && showTarget(value);

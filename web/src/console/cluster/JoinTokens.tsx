@@ -1,11 +1,15 @@
 import {Ban, Plus} from "lucide-preact";
 import {useState} from "preact/hooks";
-import {Alert, Badge, Button, Card, Field} from "../../shared/components";
+import {Badge, Card, Field} from "../../shared/components";
 import {NODE_URL} from "../../shared/twirp";
 import {admin} from "../api/client";
 import type {JoinToken} from "../api/messages";
-import {pollNow, useQuery} from "../api/query";
-import {Confirm, Dialog, DialogButton} from "../ui/dialogs";
+import {useQuery} from "../api/query";
+import {CountField} from "../forms/fields";
+import {readCount, readNames} from "../forms/input";
+import {save} from "../forms/save";
+import {showSecret} from "../forms/secret";
+import {Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded} from "../ui/feedback";
 import {dateAndTime, number} from "../ui/format";
 import {Table, type Column} from "../ui/layout";
@@ -18,42 +22,32 @@ const LIFETIMES: [string, string][] = [
   ["31536000s", "365 days"],
 ];
 
-function CreateDialog({onCreated, onClose}: {onCreated(token: string): void; onClose(): void}) {
-  const create = async ({role, ttl, uses, regions, description}: Record<string, string>) => {
-    if (!/^\d{1,7}$/.test(uses)) throw new Error("Uses must be a whole number from 1 to 1,000,000.");
-    const request = {role, ttl, uses: Number(uses), regions: regions.split(/[\s,]+/).filter(Boolean), description};
-    onCreated((await admin("CreateJoinToken", request)).token);
-    pollNow();
+function CreateDialog({onClose}: {onClose(): void}) {
+  const [uses, setUses] = useState("1");
+  const create = async ({role, ttl, regions, description}: Record<string, string>) => {
+    const request = {role, ttl, uses: readCount(uses, "Uses"), regions: readNames(regions), description};
+    const {token} = await save("CreateJoinToken", request);
+    showSecret({
+      title: "Run this on the new node",
+      text: `tandem serve --join ${NODE_URL} --token ${token} --region REGION`,
+      note: "A node that has the token can read the passwords of trunks.",
+    });
   };
   return (
     <Confirm title="Create a join token" verb="Create" onConfirm={create} onClose={onClose}>
       <Field label="Role" name="role" options={ROLES} />
       <Field label="Valid for" name="ttl" options={LIFETIMES} />
-      <Field label="Uses" name="uses" defaultValue="1" hint="How many nodes may join with it." required />
+      <CountField label="Uses" value={uses} onValue={setUses} hint="How many nodes may join with it." required />
       <Field label="Regions" name="regions" hint="Separated by commas. Empty admits all." />
       <Field label="Description" name="description" maxLength={256} />
     </Confirm>
   );
 }
 
-function CommandDialog({token, onClose}: {token: string; onClose(): void}) {
-  return (
-    <Dialog title="Run this on the new node" onClose={onClose}>
-      <code class="text-break user-select-all">
-        tandem serve --join {NODE_URL} --token {token} --region REGION
-      </code>
-      <Alert tone="warning">The token is shown only now. A node that has it can read the passwords of trunks.</Alert>
-      <div class="actions justify-content-end">
-        <Button onClick={onClose}>Close</Button>
-      </div>
-    </Dialog>
-  );
-}
-
-function RevokeButton({id}: JoinToken) {
-  const revoke = () => admin("RevokeJoinToken", {id}).then(pollNow);
+function RevokeButton({id, description}: JoinToken) {
+  const revoke = async () => void (await save("RevokeJoinToken", {id}));
   const dialog = (close: () => void) => (
-    <Confirm title={`Revoke ${id}?`} verb="Revoke" destructive onConfirm={revoke} onClose={close}>
+    <Confirm title={`Revoke ${description || id}?`} verb="Revoke" destructive onConfirm={revoke} onClose={close}>
       No node can join or return with it. The nodes that have joined stay.
     </Confirm>
   );
@@ -68,25 +62,32 @@ function RevokeButton({id}: JoinToken) {
 const admitsNodes = ({state}: JoinToken) => state !== "revoked" && state !== "superseded";
 
 const COLUMNS: Column<JoinToken>[] = [
-  {title: "Id", cell: ({id}) => <code>{id}</code>},
-  {title: "Description", cell: ({description}) => description},
-  {title: "Role", cell: ({role}) => role},
-  {title: "Regions", cell: ({regions}) => regions.join(", ") || "all"},
+  {
+    title: "Id",
+    cell: ({id, role, description}) => (
+      <>
+        <code>{id}</code>
+        <small class="narrow-only">{description || role}</small>
+      </>
+    ),
+  },
+  {title: "Description", optional: true, cell: ({description}) => description},
+  {title: "Role", optional: true, cell: ({role}) => role},
+  {title: "Regions", optional: true, cell: ({regions}) => regions.join(", ") || "all"},
   {
     title: "State",
     cell: ({state}) => <Badge tone={state === "valid" || state === "secret" ? "success" : "secondary"}>{state}</Badge>,
   },
-  {title: "Used", cell: ({used, uses}) => (uses ? `${number(used)} of ${number(uses)}` : number(used))},
-  {title: "Expires", cell: ({expires_at}) => (expires_at ? dateAndTime(expires_at) : "never")},
+  {title: "Used", optional: true, cell: ({used, uses}) => (uses ? `${number(used)} of ${number(uses)}` : number(used))},
+  {title: "Expires", optional: true, cell: ({expires_at}) => (expires_at ? dateAndTime(expires_at) : "never")},
   {title: "Actions", cell: (token) => admitsNodes(token) && <RevokeButton {...token} />},
 ];
 
 export function JoinTokens() {
   // A token expires without a new revision.
   const query = useQuery("always", () => admin("ListJoinTokens", {}));
-  const [created, setCreated] = useState("");
   const create = (
-    <DialogButton icon={Plus} dialog={(close) => <CreateDialog onCreated={setCreated} onClose={close} />}>
+    <DialogButton icon={Plus} dialog={(close) => <CreateDialog onClose={close} />}>
       Create token
     </DialogButton>
   );
@@ -103,7 +104,6 @@ export function JoinTokens() {
           />
         )}
       </Loaded>
-      {created && <CommandDialog token={created} onClose={() => setCreated("")} />}
     </Card>
   );
 }

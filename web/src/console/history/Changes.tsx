@@ -1,4 +1,4 @@
-import {Badge, Empty} from "../../shared/components";
+import {Badge, Empty, type Parent} from "../../shared/components";
 import type {HistoryEntry, ObjectChange} from "../api/messages";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {ProjectName} from "../projects/scope";
@@ -45,7 +45,7 @@ function Change({change, isPlan, project}: {change: ObjectChange; isPlan?: boole
         {change.fields.map(({path, before, after}) => (
           <div>
             <dt>{path}</dt>
-            <dd>{isAuditEntry(change) ? after : <FieldValues before={before} after={after} />}</dd>
+            <dd>{isAuditEntry(change) ? after : <FieldValues path={path} before={before} after={after} />}</dd>
           </div>
         ))}
       </dl>
@@ -68,10 +68,11 @@ export function Changes({changes, ...props}: {changes: ObjectChange[]; isPlan?: 
 }
 
 /** The result of a dry run. Warnings come first, because a long plan would push them out of sight. */
-export function PlanView({changes, warnings}: {changes: ObjectChange[]; warnings: string[]}) {
+export function PlanView({changes, warnings, children}: Parent & {changes: ObjectChange[]; warnings: string[]}) {
   return (
     <>
       <Warnings texts={warnings} />
+      {children}
       <Changes changes={changes} isPlan />
     </>
   );

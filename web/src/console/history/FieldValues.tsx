@@ -1,38 +1,43 @@
-import {number} from "../ui/format";
+import {useState} from "preact/hooks";
+import {Button} from "../../shared/components";
+import {useCarriersWithIds} from "../catalog/names";
+import {INBOUND_TRUNK, OUTBOUND_TRUNK, ROUTE_SET} from "../catalog/kinds";
+import {abridged, number} from "../ui/format";
+import {listChange} from "./listChange";
 
-/** Of two longer lists, only the entries that differ are shown. */
-const MAX_WHOLE_ENTRIES = 10;
+/** Of the removed entries of a list, and of the added ones, until the user asks for all. */
+const MAX_SHOWN = 20;
+const NAMES_TRUNKS = /(trunk(_ids?|s)?|carriers)$/;
 
-function differences(before: string, after: string) {
-  if (!before.startsWith('["') || !after.startsWith('["')) return undefined;
-  const former = new Set<string>(JSON.parse(before));
-  const next = new Set<string>(JSON.parse(after));
-  const removed = [...former].filter((entry) => !next.has(entry));
-  const added = [...next].filter((entry) => !former.has(entry));
-  const kept = former.size - removed.length;
-  if (kept <= MAX_WHOLE_ENTRIES || removed.length + added.length === 0) return undefined;
-  const json = (entries: string[]) => (entries.length > 0 ? JSON.stringify(entries) : "");
-  return {before: json(removed), after: json(added), kept};
-}
-
-/** The values of a changed field, which are JSON. */
-export function FieldValues(values: {before: string; after: string}) {
-  const {before, after, kept} = differences(values.before, values.after) ?? {...values, kept: 0};
+/** The values of a changed field, which are JSON. A list shows the entries that differ. */
+export function FieldValues({path = "", before, after}: {path?: string; before: string; after: string}) {
+  const [showsAll, setShowsAll] = useState(false);
+  const whole = {removed: before ? [before] : [], added: after ? [after] : [], kept: 0, newOrder: undefined};
+  const {removed, added, kept, newOrder} = listChange(before, after) ?? whole;
+  const unquoted = (value: string) => value.replaceAll('"', "");
+  const ids = NAMES_TRUNKS.test(path) ? [...removed, ...added].slice(0, 2 * MAX_SHOWN).map(unquoted) : [];
+  const trunks = useCarriersWithIds([INBOUND_TRUNK, OUTBOUND_TRUNK, ROUTE_SET], ids);
+  const lines = (Tag: "del" | "ins", label: string, values: string[]) =>
+    values.slice(0, showsAll ? undefined : MAX_SHOWN).map((value) => (
+      <Tag>
+        <span class="visually-hidden">{label}: </span>
+        {trunks.get(unquoted(value))?.name ?? value}
+      </Tag>
+    ));
+  const isCut = !showsAll && Math.max(removed.length, added.length) > MAX_SHOWN;
   return (
     <>
-      {before && (
-        <del>
-          <span class="visually-hidden">Before: </span>
-          {before}
-        </del>
+      {lines("del", "Removed", removed)}
+      {lines("ins", "Added", added)}
+      {newOrder && lines("ins", "Changed", [`New order: ${abridged(newOrder, MAX_SHOWN)}`])}
+      {(kept > 0 || isCut) && (
+        <div class="actions">
+          <small>
+            {number(removed.length)} removed, {number(added.length)} added, {number(kept)} unchanged
+          </small>
+          {isCut && <Button onClick={() => setShowsAll(true)}>Show all</Button>}
+        </div>
       )}
-      {after && (
-        <ins>
-          <span class="visually-hidden">After: </span>
-          {after}
-        </ins>
-      )}
-      {kept > 0 && <small>{number(kept)} unchanged</small>}
     </>
   );
 }

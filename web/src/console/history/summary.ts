@@ -22,8 +22,33 @@ function listed(names: string[], leftOut = 0) {
   return names.slice(0, MAX_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
+const NODE_STAGES: Record<string, string> = {
+  admitted: "Admitted node #",
+  "awaits-vote": "Node # joined, and awaits its vote",
+  joined: "Node # joined",
+  absent: "Removed node # after its absence",
+};
+
+const valueAt = ({fields}: ObjectChange, wanted: string) =>
+  JSON.parse(fields.find(({path}) => path === wanted)?.after || "null");
+
+/** The bookkeeping beside the creation of a project, its closing, or a node's coming and going. */
+function isSideEffect({kind}: ObjectChange, changes: ObjectChange[]) {
+  const has = (wanted: string) => changes.some((other) => other.kind === wanted);
+  return kind === "api_key" ? has("project") : ["join_token", "node_key", "node_ids"].includes(kind) && has("node");
+}
+
 function describe(change: ObjectChange) {
-  const {kind, action, fields} = change;
+  const {kind, action, fields, id} = change;
+  if (kind === "node")
+    return action === "delete"
+      ? `Removed node ${id}`
+      : (NODE_STAGES[valueAt(change, "stage")] ?? "Updated node #").replace("#", id);
+  if (kind === "node_key")
+    return `${valueAt(change, "state") === "forgotten" ? "Forgot" : "Trusted"} the key of node ${id}`;
+  if (kind === "project" && valueAt(change, "state") === "closed") return `Closed project ${change.name || id}`;
+  if (kind === "api_key" && action === "delete") return `Revoked API key ${change.name || id}`;
+  if (kind === "join_token" && valueAt(change, "revoked")) return `Revoked join token ${id}`;
   if (kind === "projects")
     return fields[0].after === "true" ? "Required reserved numbers" : "Stopped requiring reserved numbers";
   if (kind === "guard" && action === "end")
@@ -42,6 +67,9 @@ export function summarize({changes, changes_left_out, other_projects}: HistoryEn
       ? "Rotated the vault key"
       : "Encrypted secrets with the new vault key";
   }
-  const parts = changes.map(describe).map((text, index) => (index ? text[0].toLowerCase() + text.slice(1) : text));
+  const parts = changes
+    .filter((change) => !isSideEffect(change, changes))
+    .map(describe)
+    .map((text, index) => (index ? text[0].toLowerCase() + text.slice(1) : text));
   return listed(parts, changes_left_out) + (elsewhere ? `, and changed ${elsewhere}` : "");
 }

@@ -1,52 +1,89 @@
-import {useState} from "preact/hooks";
 import {Checkbox, Field} from "../../shared/components";
+import {request} from "../api/client";
+import type {AdminResponses, Key, Settings} from "../api/messages";
 import {may} from "../api/session";
-import {CommentField, Confirm} from "../ui/dialogs";
-import {AGENT_ROLES, COUNTS, LISTS, ROLES, type Settings} from "./settings";
+import {EditDialog, type Bind} from "../forms/EditDialog";
+import {CountField} from "../forms/fields";
+import {EMPTIED} from "../forms/input";
+import {save, type SaveOptions} from "../forms/save";
+import {showKey} from "../forms/secret";
+import {toast} from "../ui/feedback";
+import {
+  AGENT_ROLES,
+  COUNTS,
+  FLAGS,
+  LABELS,
+  LISTS,
+  ROLES,
+  creationOf,
+  formValues,
+  readValues,
+  updateOf,
+} from "./settings";
 
-interface Props {
-  title: string;
-  verb: string;
-  initial: Settings;
-  onSave(settings: Settings, comment: string): Promise<void>;
-  onClose(): void;
+export const titleOf = ({id, description}: Key) => (description ? `${description} (${id})` : id);
+
+async function load(id: string) {
+  const method = "tandem.admin.v1.Admin/ListKeys";
+  const {message, headers} = await request<AdminResponses["ListKeys"]>(method, {});
+  const key = message.items.find((key) => key.id === id);
+  if (!key) throw new Error("This key was revoked while you edited it.");
+  return {values: formValues(key), revision: headers.get("Tandem-Revision") ?? undefined};
 }
 
-/** The form for a new key, and for the change of one. */
-export function KeyDialog({title, verb, initial, onSave, onClose}: Props) {
-  const [settings, setSettings] = useState(initial);
-  const bind = <Name extends keyof Settings>(name: Name) => ({
-    onValue: (value: Settings[Name]) => setSettings((current) => ({...current, [name]: value})),
+async function create(changed: Settings, options: SaveOptions, defaults: Settings) {
+  const {key, secret} = await save("CreateKey", creationOf({...defaults, ...changed}), options);
+  showKey(`Created ${titleOf(key)}`, key.id, secret);
+}
+
+function fields(bind: Bind, key?: Key) {
+  const list = (name: keyof typeof LISTS) => ({
+    ...bind(name),
+    placeholder: key?.limits[name].length ? EMPTIED : "No limit",
   });
-  const limit = ([name, label]: [string, string], hint?: string) => {
-    const field = name as keyof typeof COUNTS | keyof typeof LISTS;
-    return <Field label={label} hint={hint} placeholder="No limit" value={settings[field]} {...bind(field)} />;
-  };
+  const flag = (name: string) => <Checkbox {...bind(name)} checked={bind(name).value} />;
   return (
-    <Confirm title={title} verb={verb} onConfirm={({comment}) => onSave(settings, comment)} onClose={onClose}>
-      <Field label="Description" maxLength={256} value={settings.description} {...bind("description")} />
-      <Field label="Role" options={may.value.operate ? ROLES : AGENT_ROLES} value={settings.role} {...bind("role")} />
-      <Field label="Expires" hint="Leave it empty for never." dateTime value={settings.expires} {...bind("expires")} />
-      {may.value.operate && (
-        <Checkbox label="Sign callbacks, media streams and webhooks" checked={settings.signs} {...bind("signs")} />
-      )}
-      {may.value.administerProjects && (
-        <Checkbox
-          label="Act in all projects with this role"
-          checked={settings.all_projects}
-          {...bind("all_projects")}
-        />
-      )}
+    <>
+      <Field maxLength={256} {...bind("description")} />
+      <Field options={may.value.operate ? ROLES : AGENT_ROLES} {...bind("role")} />
+      <Field hint="Leave it empty for never." dateTime {...bind("expires_at")} />
+      {may.value.operate && flag("signs")}
+      {may.value.administerProjects && flag("all_projects")}
       <details>
         <summary>Limits</summary>
         <div class="vstack gap-3 pt-3">
-          <Checkbox label="Deny changes and backups" checked={settings.deny_changes} {...bind("deny_changes")} />
-          <Checkbox label="Change only its own calls" checked={settings.own_calls_only} {...bind("own_calls_only")} />
-          {Object.entries(LISTS).map((entry) => limit(entry, "Separated by commas."))}
-          {Object.entries(COUNTS).map((entry) => limit(entry))}
+          {Object.keys(FLAGS).map(flag)}
+          <Field hint="Separated by commas." {...list("allowed_destinations")} />
+          <Field
+            hint="The names or ids of outbound trunks and route sets, separated by commas."
+            {...list("allowed_trunks")}
+          />
+          {Object.keys(COUNTS).map((name) => (
+            <CountField placeholder="No limit" {...bind(name)} />
+          ))}
         </div>
       </details>
-      <CommentField />
-    </Confirm>
+    </>
+  );
+}
+
+/** The form for the change of a key, or without one for a new key. */
+export function KeyDialog({apiKey, onClose}: {apiKey?: Key; onClose(): void}) {
+  const update = async (changed: Settings, options: SaveOptions, stored: Settings) => {
+    await save("UpdateKey", updateOf(apiKey!.id, changed, stored), options);
+    toast(`Saved ${apiKey!.id}.`);
+  };
+  return (
+    <EditDialog
+      title={apiKey ? `Edit ${titleOf(apiKey)}` : "New API key"}
+      initial={formValues(apiKey)}
+      labels={LABELS}
+      read={readValues}
+      load={apiKey && (() => load(apiKey.id))}
+      onSave={apiKey ? update : create}
+      onClose={onClose}
+    >
+      {(bind) => fields(bind, apiKey)}
+    </EditDialog>
   );
 }

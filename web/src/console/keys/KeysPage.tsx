@@ -1,44 +1,30 @@
 import {Ban, Pencil, Plus} from "lucide-preact";
-import {useState} from "preact/hooks";
-import {Alert, Badge, Button, Card, Field, Segments, type Tone} from "../../shared/components";
+import {Badge, Card, Field, Segments, type Tone} from "../../shared/components";
 import {admin} from "../api/client";
-import type {CreatedKey, Key} from "../api/messages";
-import {pollNow, useQuery} from "../api/query";
+import type {Key} from "../api/messages";
+import {useQuery} from "../api/query";
 import {may} from "../api/session";
+import {save} from "../forms/save";
 import {bindParameter, route} from "../shell/location";
-import {CommentField, Confirm, Dialog, DialogButton} from "../ui/dialogs";
+import {CommentField, Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, Missing, toast} from "../ui/feedback";
 import {Age, capitalized, dateAndTime} from "../ui/format";
 import {Page, type Column} from "../ui/layout";
 import {SearchedTable} from "../ui/SearchedTable";
-import {KeyDialog} from "./KeyDialog";
-import {AGENT_ROLES, creationOf, settingsOf, updateOf, type Settings} from "./settings";
+import {KeyDialog, titleOf} from "./KeyDialog";
+import {AGENT_ROLES} from "./settings";
 
 const SCOPES = {"": "Current", all: "With revoked"};
 const TONES: Record<Key["state"], Tone> = {active: "success", expired: "warning", revoked: "secondary"};
 
-export const commented = (comment: string) => ({headers: {"Tandem-Comment": encodeURIComponent(comment)}});
-
-function EditDialog({apiKey, onClose}: {apiKey: Key; onClose(): void}) {
-  // The list is polled, and the changes are those from the state that the form began with.
-  const [initial] = useState(settingsOf(apiKey));
-  const save = async (settings: Settings, comment: string) => {
-    if (JSON.stringify(settings) === JSON.stringify(initial)) return;
-    await admin("UpdateKey", updateOf(apiKey.id, initial, settings), commented(comment));
-    toast(`Saved ${apiKey.id}.`);
-    pollNow();
-  };
-  return <KeyDialog title={`Edit ${apiKey.id}`} verb="Save" initial={initial} onSave={save} onClose={onClose} />;
-}
-
-function RevokeDialog({apiKey: {id}, onClose}: {apiKey: Key; onClose(): void}) {
+function RevokeDialog({apiKey, onClose}: {apiKey: Key; onClose(): void}) {
+  const {id} = apiKey;
   const revoke = async ({comment, calls}: Record<string, string>) => {
-    await admin("RevokeKey", {id, end_calls: calls === "end"}, commented(comment));
+    await save("RevokeKey", {id, end_calls: calls === "end"}, {comment});
     toast(`Revoked ${id}.`);
-    pollNow();
   };
   return (
-    <Confirm title={`Revoke ${id}?`} verb="Revoke" destructive onConfirm={revoke} onClose={onClose}>
+    <Confirm title={`Revoke ${titleOf(apiKey)}?`} verb="Revoke" destructive onConfirm={revoke} onClose={onClose}>
       Its tokens fail at once, and its workers and clients are disconnected. This cannot be undone.
       <Field label="Its calls and recordings" name="calls" options={{keep: "Go on", end: "End now"}} />
       <CommentField />
@@ -55,7 +41,7 @@ function Actions({apiKey}: {apiKey: Key}) {
         <DialogButton
           icon={Pencil}
           label={`Edit ${apiKey.id}`}
-          dialog={(close) => <EditDialog apiKey={apiKey} onClose={close} />}
+          dialog={(close) => <KeyDialog apiKey={apiKey} onClose={close} />}
         />
       )}
       <DialogButton
@@ -97,40 +83,6 @@ const COLUMNS: Column<Key>[] = [
   {title: "Actions", numeric: true, cell: (key) => <Actions apiKey={key} />},
 ];
 
-/** Only its button closes it, so that a stray Escape does not lose the secret. */
-export function SecretDialog({id, secret, onClose}: {id: string; secret: string; onClose(): void}) {
-  return (
-    <Dialog title={`Created ${id}`}>
-      <Alert tone="warning">Store the secret now. It is never shown again.</Alert>
-      <pre class="body">{`LIVEKIT_API_KEY=${id}\nLIVEKIT_API_SECRET=${secret}`}</pre>
-      <div class="actions justify-content-end">
-        <Button look="primary" onClick={onClose}>
-          I have stored it
-        </Button>
-      </div>
-    </Dialog>
-  );
-}
-
-function CreateButton() {
-  const [created, setCreated] = useState<CreatedKey>();
-  const create = async (settings: Settings, comment: string) => {
-    setCreated(await admin("CreateKey", creationOf(settings), commented(comment)));
-    pollNow();
-  };
-  const dialog = (close: () => void) => (
-    <KeyDialog title="New API key" verb="Create" initial={settingsOf()} onSave={create} onClose={close} />
-  );
-  return (
-    <>
-      <DialogButton look="primary" icon={Plus} dialog={dialog}>
-        New key
-      </DialogButton>
-      {created && <SecretDialog id={created.key.id} secret={created.secret} onClose={() => setCreated(undefined)} />}
-    </>
-  );
-}
-
 export function KeysPage() {
   const {scope} = route.value.parameters;
   const query = useQuery("always", () => admin("ListKeys", {include_revoked: scope === "all"}), [scope]);
@@ -141,7 +93,9 @@ export function KeysPage() {
       actions={
         <>
           <Segments label="Keys" options={SCOPES} {...bindParameter("scope")} />
-          <CreateButton />
+          <DialogButton look="primary" icon={Plus} dialog={(close) => <KeyDialog onClose={close} />}>
+            New key
+          </DialogButton>
         </>
       }
     >

@@ -1,13 +1,12 @@
 import {Ban, Download, Gauge, History, Info, LogIn, Pencil, Plus} from "lucide-preact";
-import {useState} from "preact/hooks";
 import {Badge, Button, Card, Checkbox, Field, type Tone} from "../../shared/components";
-import {admin} from "../api/client";
-import type {CreatedProject, Project} from "../api/messages";
-import {pollNow, useAction, useQuery} from "../api/query";
-import {holder, may, switchProject} from "../api/session";
+import {projectProblem} from "../api/client";
+import type {Project} from "../api/messages";
+import {useAction, useQuery, useSettled} from "../api/query";
+import {may, switchProject} from "../api/session";
 import {useCarriers, type Trunks} from "../catalog/objects";
-import {SecretDialog, commented} from "../keys/KeysPage";
-import {bindParameter, link} from "../shell/location";
+import {save} from "../forms/save";
+import {bindParameter, link, route} from "../shell/location";
 import {CommentField, Confirm, Dialog, DialogButton} from "../ui/dialogs";
 import {Failure, Loaded, toast} from "../ui/feedback";
 import {abridged, capitalized, number} from "../ui/format";
@@ -20,18 +19,6 @@ import {UsageDialog, UsageExportDialog} from "./UsageDialogs";
 
 const SHOWN_VALUES = 4;
 const TONES: Record<Project["state"], Tone> = {active: "success", suspended: "warning", closed: "secondary"};
-
-async function update(id: string, settings: object, comment: string) {
-  await admin("UpdateProject", {id, settings}, commented(comment));
-  toast(`Saved ${id}.`);
-  pollNow();
-}
-
-async function updateNumbers(project: string, numbers: object, comment: string) {
-  await admin("UpdateProjectNumbers", {project, ...numbers}, commented(comment));
-  toast(`Saved ${project}.`);
-  pollNow();
-}
 
 /** Shows the settings to those who cannot edit them, such as the customer. */
 function SettingsDialog({project, onClose}: {project: Project; onClose(): void}) {
@@ -56,16 +43,15 @@ function SettingsDialog({project, onClose}: {project: Project; onClose(): void})
   );
 }
 
-function CloseDialog({id, onClose}: {id: string; onClose(): void}) {
+function CloseDialog({project: {id, name, numbers}, onClose}: {project: Project; onClose(): void}) {
+  const close = async ({comment}: Record<string, string>) => {
+    await save("UpdateProject", {id, settings: {state: "closed"}}, {comment});
+    toast(`Closed ${name || id}.`);
+  };
   return (
-    <Confirm
-      title={`Close ${id}?`}
-      verb="Close for ever"
-      destructive
-      onConfirm={({comment}) => update(id, {state: "closed"}, comment)}
-      onClose={onClose}
-    >
-      Its calls end, its keys are revoked, and its trunks, rules and accounts are deleted. This cannot be undone.
+    <Confirm title={`Close ${name || id}?`} verb="Close for ever" destructive onConfirm={close} onClose={onClose}>
+      The calls of project {id} end, its keys are revoked, and its trunks, rules and accounts are deleted.{" "}
+      {numbers.length > 0 && `It loses ${abridged(numbers, SHOWN_VALUES)}.`} This cannot be undone.
       <CommentField />
     </Confirm>
   );
@@ -74,14 +60,7 @@ function CloseDialog({id, onClose}: {id: string; onClose(): void}) {
 function Actions({project}: {project: Project}) {
   const {id} = project;
   const mayChange = may.value.manageProjects && project.state !== "closed";
-  const edit = (close: () => void) => (
-    <ProjectDialog
-      project={project}
-      onSave={(settings, comment) => update(id, settings, comment)}
-      onSaveNumbers={(numbers, comment) => updateNumbers(id, numbers, comment)}
-      onClose={close}
-    />
-  );
+  const edit = (close: () => void) => <ProjectDialog project={project} onClose={close} />;
   return (
     <div class="actions justify-content-end">
       <DialogButton
@@ -106,10 +85,20 @@ function Actions({project}: {project: Project}) {
       )}
       {mayChange && <DialogButton icon={Pencil} label={`Edit ${id}`} dialog={edit} />}
       {mayChange && may.value.administerProjects && (
-        <DialogButton icon={Ban} label={`Close ${id}`} dialog={(close) => <CloseDialog id={id} onClose={close} />} />
+        <DialogButton
+          icon={Ban}
+          label={`Close ${id}`}
+          dialog={(close) => <CloseDialog project={project} onClose={close} />}
+        />
       )}
     </div>
   );
+}
+
+/** A customer can no longer load its project once that is suspended or closed, so only the refusal has its state. */
+function stateCell(project: Project) {
+  const state = (/suspended|closed/.exec(projectProblem.value)?.[0] ?? project.state) as Project["state"];
+  return <Badge tone={TONES[state]}>{capitalized(state)}</Badge>;
 }
 
 const columnsFor = (known: Trunks): Column<Project>[] => [
@@ -122,7 +111,7 @@ const columnsFor = (known: Trunks): Column<Project>[] => [
       </>
     ),
   },
-  {title: "State", cell: ({state}) => <Badge tone={TONES[state]}>{capitalized(state)}</Badge>},
+  {title: "State", cell: stateCell},
   {title: "Reserved numbers", optional: true, cell: ({numbers}) => abridged(numbers, SHOWN_VALUES)},
   {
     title: "Lent carriers",
@@ -137,27 +126,8 @@ const columnsFor = (known: Trunks): Column<Project>[] => [
   {title: "Actions", numeric: true, cell: (project) => <Actions project={project} />},
 ];
 
-function CreateButton() {
-  const [created, setCreated] = useState<CreatedProject>();
-  const create = async (settings: object, comment: string) => {
-    setCreated(await admin("CreateProject", {settings}, commented(comment)));
-    holder.value = {...holder.value, has_projects: true};
-    pollNow();
-  };
-  return (
-    <>
-      <DialogButton look="primary" icon={Plus} dialog={(close) => <ProjectDialog onSave={create} onClose={close} />}>
-        New project
-      </DialogButton>
-      {created && (
-        <SecretDialog id={created.project.first_key} secret={created.secret} onClose={() => setCreated(undefined)} />
-      )}
-    </>
-  );
-}
-
 function ReservationsSwitch({isRequired}: {isRequired: boolean}) {
-  const action = useAction((required: boolean) => admin("RequireReservations", {required}).then(pollNow));
+  const action = useAction((required: boolean) => save("RequireReservations", {required}));
   return (
     <>
       <Checkbox label="Projects may use only their reserved numbers" checked={isRequired} onValue={action.run} />
@@ -167,14 +137,17 @@ function ReservationsSwitch({isRequired}: {isRequired: boolean}) {
 }
 
 export function ProjectsPage() {
-  const query = useQuery("revision", loadProjects);
+  const search = useSettled(route.value.parameters.search);
+  const query = useQuery("revision", () => loadProjects(search), [search]);
   const columns = columnsFor(useCarriers());
   const actions = (
     <>
       <DialogButton icon={Download} dialog={(close) => <UsageExportDialog onClose={close} />}>
         Export usage
       </DialogButton>
-      <CreateButton />
+      <DialogButton look="primary" icon={Plus} dialog={(close) => <ProjectDialog onClose={close} />}>
+        New project
+      </DialogButton>
     </>
   );
   return (
@@ -194,10 +167,15 @@ export function ProjectsPage() {
           {({items}) => (
             <SearchedTable
               label="Projects"
+              isSearched
               columns={columns}
               rows={items.toSorted((one, other) => one.name.localeCompare(other.name))}
               keyOf={({id}) => id}
-              empty="No projects yet. Create one for each customer, or for staging."
+              empty={
+                search
+                  ? "Nothing matches the search."
+                  : "No projects yet. Create one for each customer, or for staging."
+              }
             />
           )}
         </Loaded>

@@ -1,6 +1,6 @@
 // Converts between projects and the values of their form.
-import type {Project} from "../api/messages";
-import {splitList} from "../ui/lists";
+import type {Project, Settings} from "../api/messages";
+import {readCount, readLines, readNames} from "../forms/input";
 import LIMITS from "./generated/limits.json";
 
 export const STATES = {active: "Active", suspended: "Suspended: no new calls or requests"};
@@ -13,15 +13,23 @@ export const TRANSCRIPTION = {allowed: "Allowed", forbidden: "Forbidden: callers
 export const SPEECH_SERVER = {allowed: "Allowed", forbidden: "Forbidden: only the built-in voice"};
 export {LIMITS};
 
-const TEXT_NAMES = ["name", "state", "domain", "own_trunks", "transcription", "speech_server"] as const;
-const LIST_NAMES = ["numbers", "regions"] as const;
+export const LABELS = {
+  name: "Name",
+  state: "State",
+  numbers: "Reserved numbers",
+  carriers: "Lent carriers",
+  own_trunks: "Own trunks",
+  transcription: "Speech recognition",
+  speech_server: "Speech server",
+  domain: "SIP domain of its phones",
+  regions: "Regions",
+  ...LIMITS,
+};
+
 const LIMIT_NAMES = Object.keys(LIMITS) as (keyof typeof LIMITS)[];
 
-type FieldName = (typeof TEXT_NAMES | typeof LIST_NAMES | typeof LIMIT_NAMES)[number];
-export type FormValues = Record<FieldName, string> & {carriers: string[]};
-
 /** Without a project, the values of a new one. */
-export function formValues(project?: Project): FormValues {
+export function formValues(project?: Project): Settings {
   const limits = LIMIT_NAMES.map((name) => [name, String(project?.limits[name] ?? "")]);
   return {
     ...Object.fromEntries(limits),
@@ -37,32 +45,28 @@ export function formValues(project?: Project): FormValues {
   };
 }
 
-function parseLimit(name: keyof typeof LIMITS, text: string) {
-  if (/^\d{1,9}$/.test(text.trim())) return Number(text);
-  throw new Error(`${LIMITS[name]} is "${text}": write a whole number, or 0 for no limit.`);
+export const readValues = (values: Settings): Settings => ({
+  ...values,
+  ...Object.fromEntries(LIMIT_NAMES.map((name) => [name, readCount(values[name], LIMITS[name])])),
+  numbers: readLines(values.numbers),
+  regions: readNames(values.regions),
+});
+
+/** The ProjectSettings for the changed values. */
+export function settingsOf(changed: Settings) {
+  const settings: Settings = {};
+  for (const [name, value] of Object.entries(changed)) {
+    if (name in LIMITS) settings.limits = {...settings.limits, [name]: value};
+    else settings[name] = Array.isArray(value) ? {values: value} : value;
+  }
+  return settings;
 }
 
-/** The ProjectSettings. They have only the changed fields, so that they undo no change of another operator. */
-export function changedSettings(before: FormValues, after: FormValues) {
-  const isChanged = (name: keyof FormValues) => String(before[name]) !== String(after[name]);
-  const texts = TEXT_NAMES.filter(isChanged).map((name) => [name, after[name]]);
-  const lists = LIST_NAMES.filter(isChanged).map((name) => [name, {values: splitList(after[name])}]);
-  const limits = LIMIT_NAMES.filter(isChanged).map((name) => [name, parseLimit(name, after[name])]);
-  return {
-    ...Object.fromEntries([...texts, ...lists]),
-    ...(isChanged("carriers") && {carriers: {values: after.carriers}}),
-    ...(limits.length > 0 && {limits: Object.fromEntries(limits)}),
-  };
-}
-
-/**
- * The fields of ProjectNumbers, if the form has only removed numbers and appended others. Unlike the whole list, they keep the
- * numbers that a program has added since the form was opened.
- */
-export function changedNumbers(before: FormValues, after: FormValues) {
-  if (String(Object.keys(changedSettings(before, after))) !== "numbers") return undefined;
-  const former = new Set(splitList(before.numbers));
-  const next = new Set(splitList(after.numbers));
+/** The fields of ProjectNumbers, if the change only removes numbers and appends others. */
+export function changedNumbers(stored: Settings, changed: Settings) {
+  if (String(Object.keys(changed)) !== "numbers") return undefined;
+  const former = new Set<string>(stored.numbers);
+  const next = new Set<string>(changed.numbers);
   const add = [...next].filter((number) => !former.has(number));
   const remove = [...former].filter((number) => !next.has(number));
   const result = [...[...former].filter((number) => next.has(number)), ...add];

@@ -1,8 +1,11 @@
 import {Badge, Button, Card} from "../../shared/components";
-import {admin, noteWrite, request} from "../api/client";
+import {admin} from "../api/client";
 import type {Settings} from "../api/messages";
 import {useAction, useQuery} from "../api/query";
 import {may} from "../api/session";
+import {DISPATCH_RULE} from "../catalog/kinds";
+import {loadObject} from "../catalog/objects";
+import {save, untilCurrent} from "../forms/save";
 import {Failure, toast} from "../ui/feedback";
 import {HOURS_CLOSED, HOURS_OPEN, HOURS_OVERRIDE, HOURS_TIME_ZONE} from "./exits";
 import {dateIn, isClosedOn, isKnownZone, withToday} from "./hours";
@@ -12,8 +15,8 @@ const MAX_SEARCHED_NUMBERS = 50;
 
 interface Change {
   label: string;
-  /** A function, because the page may have been open since yesterday. An empty value removes its attribute. */
-  attributes(): Settings;
+  /** Receives the stored ones, because the page may have been open since yesterday. An empty value removes its attribute. */
+  attributes(stored: Settings): Settings;
   confirmation: string;
 }
 
@@ -22,11 +25,13 @@ export const canClose = (rule: Settings) => Boolean(rule.attributes?.[HOURS_CLOS
 
 /** An update merges attributes, so it cannot undo another user's change of other settings, as Apply could. */
 async function update(id: string, {attributes, confirmation}: Change) {
-  const {headers} = await request("livekit.SIP/UpdateSIPDispatchRule", {
-    sip_dispatch_rule_id: id,
-    update: {attributes: attributes()},
+  await untilCurrent(async () => {
+    const {object, revision} = await loadObject(DISPATCH_RULE, id);
+    const update = {attributes: attributes(object?.dispatch_rule.attributes ?? {})};
+    // Only the hours are made from the value that was read.
+    const expected = HOURS_OPEN in update.attributes ? revision : undefined;
+    await save("livekit.SIP/UpdateSIPDispatchRule", {sip_dispatch_rule_id: id, update}, {expected});
   });
-  noteWrite(headers.get("Tandem-Revision") ?? "0");
   toast(confirmation);
 }
 
@@ -42,7 +47,9 @@ function forToday(hours: string, zone: string): Change {
   const closes = !isClosedOn(hours, dateIn(zone));
   return {
     label: closes ? "Close for today" : "Reopen today",
-    attributes: () => ({[HOURS_OPEN]: withToday(hours, dateIn(zone), closes)}),
+    attributes: (stored) => ({
+      [HOURS_OPEN]: withToday(stored[HOURS_OPEN] ?? hours, dateIn(stored[HOURS_TIME_ZONE] ?? zone), closes),
+    }),
     confirmation: closes ? "The rule follows its hours again tomorrow." : "The rule follows its hours again.",
   };
 }

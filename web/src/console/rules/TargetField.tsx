@@ -7,10 +7,11 @@ import type {Settings} from "../api/messages";
 import {DESTINATIONS, destinationOf, type DestinationKind} from "../catalog/destination";
 import type {Creation} from "../catalog/draft";
 import {OutboundField} from "../catalog/SettingField";
+import {countProblem} from "../forms/input";
 import {targetNames} from "../paths/links";
 import {Choices} from "../ui/Choices";
 import {useAccounts, useInboundRules, useKnownAgents} from "./choices";
-import {RING_ACCOUNTS, parseTarget, ringAccounts, trunkAttribute, withTarget} from "./exits";
+import {RING_ACCOUNTS, parseTarget, ringAccounts, trunkAttribute, trunkUsers, withTarget} from "./exits";
 import {describeShare, formatSplit, parseSplit, type Share} from "./splits";
 
 /** Lets a control edit several attributes of its rule. */
@@ -65,6 +66,19 @@ function SingleRule({rules, names, destination, onCreate, ...field}: RuleListPro
 
 const NEW_SHARE: Share = {name: "", weight: "1", region: ""};
 
+/** A split is one text, in which an unreadable part would change the others. So such a part stays in its field. */
+function ShareField({problemOf, value, onValue, ...field}: FieldProps & {problemOf(text: string): string | undefined}) {
+  const [unreadable, setUnreadable] = useState("");
+  const type = (text: string) => {
+    setUnreadable(problemOf(text) ? text : "");
+    if (!problemOf(text)) onValue?.(text);
+  };
+  return <Field {...field} value={unreadable || value} problem={problemOf(unreadable)} onValue={type} />;
+}
+
+const regionProblem = (text: string) =>
+  /^[\w.-]*$/.test(text) ? undefined : `“${text}” is not a region: write one name, such as eu-west.`;
+
 function SplitFields({shares, error, name: exit, onValue, ...list}: RuleListProps & {shares: Share[]}) {
   const change = (next: Share[]) => onValue?.(formatSplit(next));
   const row = (share: Share, index: number) => {
@@ -82,18 +96,20 @@ function SplitFields({shares, error, name: exit, onValue, ...list}: RuleListProp
           value={share.name}
           onValue={(name) => set({name})}
         />
-        <Field
+        <ShareField
           label="Weight"
           required
+          problemOf={countProblem}
           value={share.weight}
-          onValue={(text) => set({weight: text.replace(/\D/g, "")})}
+          onValue={(weight) => set({weight})}
         />
         <div class="with-button">
-          <Field
+          <ShareField
             label="Only in region"
             placeholder="All"
+            problemOf={regionProblem}
             value={share.region}
-            onValue={(text) => set({region: text.replace(/[^\w.-]/g, "")})}
+            onValue={(region) => set({region})}
           />
           <Button
             icon={X}
@@ -187,6 +203,8 @@ export function TargetField({exit, label, hint, unset, before, attributes, error
     onValue: (next: string) => onAttributes(withTarget(attributes, exit, `${kind}:${next}`)),
   };
   const trunk = trunkAttribute(exit);
+  const sharing = trunkUsers(attributes);
+  const isShared = sharing.length > 1 && sharing.includes(exit);
   const controls: Record<string, ComponentChild> = {
     agent: <AgentList label="Agent" hint="The agent_name that its workers register with." {...field} />,
     account: <AccountList label="Account" onCreate={() => onCreate({exit, kind: "account"})} {...field} />,
@@ -202,14 +220,22 @@ export function TargetField({exit, label, hint, unset, before, attributes, error
     number: (
       <>
         <Field label="Phone number" placeholder="+15105550123" {...field} />
-        <OutboundField
-          label="Outbound trunk"
-          hint="Calls the number."
-          required
-          error={errorOf(trunk)}
-          value={attributes[trunk]}
-          onValue={(id) => onAttributes({...attributes, [trunk]: id || undefined})}
-        />
+        {isShared && exit !== sharing[0] ? (
+          <small>Called over the trunk that is chosen above: a rule has one for all these numbers.</small>
+        ) : (
+          <OutboundField
+            label="Outbound trunk"
+            hint={
+              isShared
+                ? `Calls all ${sharing.length} outside numbers of this rule. Another trunk needs another rule.`
+                : "Calls the number."
+            }
+            required
+            error={errorOf(trunk)}
+            value={attributes[trunk]}
+            onValue={(id) => onAttributes({...attributes, [trunk]: id || undefined})}
+          />
+        )}
       </>
     ),
   };

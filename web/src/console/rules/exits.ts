@@ -21,7 +21,7 @@ export const WAIT_FALLBACK = "tandem.wait.fallback";
 /** In the order of a keypad. */
 export const KEYS = [..."1234567890*#"];
 
-const ROUTE_TRUNK = "tandem.route.trunk";
+export const ROUTE_TRUNK = "tandem.route.trunk";
 const OWN_TRUNKS: Record<string, string> = {[RING_FALLBACK]: "tandem.ring.trunk", [WAIT_FALLBACK]: "tandem.wait.trunk"};
 
 /** Accepts any value, because the user may have edited the rule as JSON. */
@@ -32,6 +32,12 @@ export function parseTarget(target: unknown) {
 
 /** The attribute with the trunk that calls a number in the attribute `exit`. */
 export const trunkAttribute = (exit: string) => OWN_TRUNKS[exit] ?? ROUTE_TRUNK;
+
+/** The attributes whose numbers share the routing trunk, in the order of the form. The first of them has its one field. */
+export const trunkUsers = (attributes: Settings) =>
+  [ROUTE_FORWARD, ...KEYS.map((key) => MENU_KEY + key), MENU_OTHERWISE, HOURS_CLOSED].filter(
+    (exit) => parseTarget(attributes[exit]).kind === "number",
+  );
 
 /** The node refuses the trunk of a fallback that is gone. The routing trunk stays, because other targets share it. */
 export function withTarget(attributes: Settings, exit: string, target: string | undefined): Settings {

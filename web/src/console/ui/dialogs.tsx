@@ -1,8 +1,10 @@
 import type {ComponentChild} from "preact";
 import {useId, useLayoutEffect, useRef, useState} from "preact/hooks";
 import {Button, Field, Form, type Parent} from "../../shared/components";
+import {UnknownOutcome} from "../api/client";
 import {useAction} from "../api/query";
-import {Failure} from "./feedback";
+import {isTransient} from "../api/requestKey";
+import {FormFailure} from "./feedback";
 
 /** A modal dialog, in which the browser keeps the focus. Without `onClose`, the user cannot dismiss it. */
 export function Dialog({title, onClose, children}: Parent & {title: string; onClose?(): void}) {
@@ -11,6 +13,13 @@ export function Dialog({title, onClose, children}: Parent & {title: string; onCl
   useLayoutEffect(() => {
     const element = dialog.current!;
     element.showModal();
+    // The browser scrolls to the first field, past the warnings above it.
+    if (element.scrollTop > 0) {
+      const heading = element.querySelector("h2")!;
+      heading.tabIndex = -1;
+      heading.focus();
+      element.scrollTop = 0;
+    }
     // Closing returns the focus to the control that opened the dialog.
     return () => element.close();
   }, []);
@@ -32,22 +41,42 @@ interface ConfirmProps extends Parent {
   verb: string;
   destructive?: boolean;
   disabled?: boolean;
-  onConfirm(values: Record<string, string>): Promise<void>;
+  /** The dialog stays open if this gives false. */
+  onConfirm(values: Record<string, string>): Promise<void | boolean>;
   onClose(): void;
 }
 
 /** Asks before an action, and stays open if it fails. */
 export function Confirm({title, verb, destructive, disabled, onConfirm, onClose, children}: ConfirmProps) {
-  const action = useAction((values: Record<string, string>) => onConfirm(values).then(onClose));
+  // While an outcome is unknown, the input is locked: another request could create a second object.
+  const [undecided, setUndecided] = useState<Record<string, string>>();
+  const action = useAction(async (values: Record<string, string>) => {
+    try {
+      const isDone = (await onConfirm(values)) !== false;
+      setUndecided(undefined);
+      if (isDone) onClose();
+    } catch (error) {
+      if (error instanceof UnknownOutcome) setUndecided(values);
+      else if (!isTransient(error as object)) setUndecided(undefined);
+      throw error;
+    }
+  });
   return (
     <Dialog title={title} onClose={onClose}>
-      <Form onSubmit={action.run}>
-        {children}
-        <Failure error={action.error} />
+      <Form onSubmit={(values) => action.run(undecided ?? values)}>
+        <fieldset class="vstack gap-3" disabled={Boolean(undecided)}>
+          {children}
+        </fieldset>
+        <FormFailure error={action.error} />
         <div class="actions justify-content-end">
-          <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" look={destructive ? "danger" : "primary"} busy={action.busy} disabled={disabled}>
-            {verb}
+          <Button onClick={onClose}>{undecided ? "Close" : "Cancel"}</Button>
+          <Button
+            type="submit"
+            look={destructive ? "danger" : "primary"}
+            busy={action.busy}
+            disabled={disabled && !undecided}
+          >
+            {undecided ? "Try again" : verb}
           </Button>
         </div>
       </Form>

@@ -1,10 +1,10 @@
 // Progress, failures and confirmations.
 import {signal} from "@preact/signals";
 import type {ComponentChild} from "preact";
-import {useEffect} from "preact/hooks";
-import {Alert, Button, Empty} from "../../shared/components";
+import {useEffect, useRef} from "preact/hooks";
+import {Alert, Button, Empty, unfold} from "../../shared/components";
 import {ApiError} from "../../shared/twirp";
-import {writeWarnings} from "../api/client";
+import {isSuspension, writeWarnings} from "../api/client";
 import type {Gaps, Problem} from "../api/messages";
 import type {Query} from "../api/query";
 import {Prose, count, sentence} from "./format";
@@ -70,19 +70,42 @@ export const problemsOf = (error?: Error): Problem[] => JSON.parse(metaOf(error)
 
 export function Failure({error}: {error?: Error}) {
   if (!error) return null;
-  const {cause, remedy} = metaOf(error);
+  const {cause, remedy, applied} = metaOf(error);
   const problems = problemsOf(error).map(({field, text}) => (field ? `\`${field}\`: ${text}` : text));
   const lines = problems.length > 0 ? problems : [error.message, cause, remedy].filter(Boolean);
   return (
     <Alert tone="danger" announce>
-      <Lines texts={lines} />
+      <Lines texts={applied === "no" ? ["Nothing was changed.", ...lines] : lines} />
     </Alert>
   );
 }
 
-/** The shell reports these two errors once for the whole page. */
+/** Like `Failure`, in a form. It brings the wrong field into view, or else itself. */
+export function FormFailure({error}: {error?: Error}) {
+  const box = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    const field = box.current?.closest("form")?.querySelector<HTMLElement>("[aria-invalid=true]");
+    if (field) unfold(field);
+    field?.focus();
+    (field ?? box.current)?.scrollIntoView({block: "center"});
+  }, [error]);
+  return error ? (
+    <div ref={box}>
+      <Failure error={error} />
+    </div>
+  ) : null;
+}
+
+/** The shell reports these errors once for the whole page. */
 const isReported = (error?: Error) =>
-  error instanceof ApiError && ["disconnected", "invalid_token"].includes(error.code);
+  isSuspension(error) || (error instanceof ApiError && ["disconnected", "invalid_token"].includes(error.code));
+
+/** The node's objection to one field of a search. */
+export const searchError = (error: Error | undefined, field: string) =>
+  metaOf(error).field === field ? sentence(error!.message.replace(`${field}: `, "")) : undefined;
+
+/** Stands in for the results while a field of the search has an error. */
+export const NotSearched = () => <Empty>Correct the search to see its results.</Empty>;
 
 export const QueryFailure = ({error}: {error?: Error}) => (isReported(error) ? null : <Failure error={error} />);
 
@@ -94,7 +117,7 @@ export function Loaded<T>({query: {data, error}, children}: {query: Query<T>; ch
       {data !== undefined && children(data)}
       {data === undefined && (!error || isReported(error)) && (
         <div aria-busy>
-          <Empty>{error ? "Waiting for the node…" : "Loading…"}</Empty>
+          <Empty>{isSuspension(error) ? "Not available." : error ? "Waiting for the node…" : "Loading…"}</Empty>
         </div>
       )}
     </>

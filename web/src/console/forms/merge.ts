@@ -1,0 +1,103 @@
+// Carries the user's changes over to the present state of an object, which a colleague may have changed meanwhile.
+import type {Settings} from "../api/messages";
+import {ANY, NONE} from "./input";
+
+export type Side = "mine" | "theirs";
+/** By the id of their conflicts. */
+export type Choices = Record<string, Side>;
+
+/** A setting that both have changed in different ways. */
+export interface Conflict {
+  /** Includes the colleague's value, so that a choice does not also overwrite a later one. */
+  id: string;
+  path: string[];
+  base: unknown;
+  mine: unknown;
+  theirs: unknown;
+}
+
+/** The state when editing began, the user's form, and the stored state. */
+export type Versions<T = any> = {base: T; mine: T; theirs: T};
+
+const isMap = (value: unknown): value is Settings => value instanceof Object && !Array.isArray(value);
+
+/** A form leaves out or empties a value that a node sends as null. */
+function canonical(value: unknown): unknown {
+  if (Array.isArray(value)) return value.length > 0 ? value.map(canonical) : undefined;
+  if (!isMap(value)) return value === "" || value === null ? undefined : value;
+  const entries = Object.keys(value)
+    .sort()
+    .map((key) => [key, canonical(value[key])])
+    .filter(([, field]) => field !== undefined);
+  return entries.length > 0 ? Object.fromEntries(entries) : undefined;
+}
+
+const textOf = (value: unknown) => JSON.stringify(canonical(value));
+export const isSame = (one: unknown, other: unknown) => textOf(one) === textOf(other);
+
+/** A route is known by its prefix, a target by its trunk, and an agent by its name. */
+const keyOf = (entry: any) => String(isMap(entry) ? (entry.prefix ?? entry.trunk_id ?? entry.agent_name) : entry);
+
+/** The keys of the merged list. Undefined if the two changes exclude each other. */
+function mergeKeys({base, mine, theirs}: Versions<Map<string, unknown>>) {
+  const added = (side: typeof base) => [...side.keys()].filter((key) => !base.has(key) && key !== NONE);
+  const kept = [...base.keys()].filter((key) => mine.has(key) && theirs.has(key));
+  const isReplacedTwice =
+    [...base.keys()].some((key) => key !== NONE && !mine.has(key) && !theirs.has(key)) &&
+    added(mine).some((key) => !theirs.has(key)) &&
+    added(theirs).some((key) => !mine.has(key));
+  const isEditedAndRemoved = [...base].some(
+    ([key, entry]) => mine.has(key) !== theirs.has(key) && !isSame(entry, mine.get(key) ?? theirs.get(key)),
+  );
+  const stays = (key: string) => !base.has(key) || (mine.has(key) && theirs.has(key));
+  const isReordered = String([...mine.keys()].filter(stays)) !== String([...kept, ...added(mine)]);
+  const [first, second] = isReordered ? [mine, theirs] : [theirs, mine];
+  const keys = [...new Set([...first.keys(), ...second.keys()])].filter(stays);
+  // An empty list means "any" or "none", which neither of them has asked for.
+  const isEmptied = keys.length === 0 && mine.size > 0 && theirs.size > 0;
+  // One of them has opened the list to all, and an entry of the other would narrow it again.
+  const isNarrowed = keys.includes(ANY) ? keys.length > 1 : theirs.size === 0 && base.size > 0 && keys.length > 0;
+  return isReplacedTwice || isEditedAndRemoved || isEmptied || isNarrowed ? undefined : keys;
+}
+
+export class Merge {
+  readonly conflicts: Conflict[] = [];
+
+  constructor(private readonly choices: Choices) {}
+
+  /** Notes a conflict. The user's side stands in for a missing choice. */
+  choose(versions: Versions, path: string[]): Side {
+    const id = `${path.join(".")} ${textOf(versions.theirs)}`;
+    this.conflicts.push({id, path, ...versions});
+    return this.choices[id] ?? "mine";
+  }
+
+  value(versions: Versions, path: string[] = []): any {
+    const {base, mine, theirs} = versions;
+    if (isSame(mine, base)) return theirs;
+    if (isSame(theirs, base) || isSame(theirs, mine)) return mine;
+    return this.fields(versions, path) ?? this.entries(versions, path) ?? versions[this.choose(versions, path)];
+  }
+
+  private fields({base, mine, theirs}: Versions, path: string[]) {
+    if (!isMap(mine) || !isMap(theirs)) return undefined;
+    // A rule has only one kind of room.
+    if (path.at(-1) === "rule" && !isSame(Object.keys(mine), Object.keys(theirs))) return undefined;
+    const field = (key: string) =>
+      this.value({base: base?.[key], mine: mine[key], theirs: theirs[key]}, [...path, key]);
+    return Object.fromEntries(Object.keys({...theirs, ...mine}).map((key) => [key, field(key)]));
+  }
+
+  private entries(versions: Versions, path: string[]) {
+    const lists = [versions.base, versions.mine, versions.theirs].map((list) => list ?? []);
+    if (!lists.every(Array.isArray)) return undefined;
+    const maps = lists.map((list) => new Map(list.map((entry) => [keyOf(entry), entry])));
+    if (lists.some((list, index) => isMap(list[0]) && list.length > maps[index].size)) return undefined;
+    const [base, mine, theirs] = maps;
+    return mergeKeys({base, mine, theirs})?.map((key) =>
+      this.value({base: base.get(key), mine: mine.get(key), theirs: theirs.get(key)}, [...path, key]),
+    );
+  }
+}
+
+export const areResolved = (conflicts: Conflict[], choices: Choices) => conflicts.every(({id}) => choices[id]);
