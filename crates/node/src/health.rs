@@ -51,7 +51,7 @@ async fn watch_writes(nodes: &Nodes) {
         };
         if obstructed_since.get_or_insert_with(Instant::now).elapsed() >= MAX_WRITE_PAUSE {
             Incident::new(Check::WritesRefused, "")
-                .raise(format_args!("changes were refused: {obstacle}"));
+                .hold(format_args!("changes cannot be recorded: {obstacle}"));
         }
     }
 }

@@ -10,6 +10,7 @@ use tandem_api_base::paging::{Page, PageSize, Paging};
 use tandem_api_base::projection::SharedProjection;
 use tandem_api_base::projects::read_scope;
 use tandem_api_base::{Answer, Handles, Outcome};
+use tandem_api_calls::read_number_search;
 use tandem_catalog::{ProjectCatalog, Projects};
 use tandem_control_plane::ControlPlane;
 use tandem_dispatch::directory::{NumberDirectory, NumberEntry, NumberIndex};
@@ -61,6 +62,7 @@ impl NumberService {
         request: wire::ListNumbersRequest,
     ) -> Outcome<wire::ListNumbersResponse> {
         context.caller.check(Grant::SipRead)?;
+        read_number_search("search", &request.search)?;
         let size = PAGE_SIZE.of(request.limit);
         if read_scope(&context.caller, request.all_projects)? == ProjectScope::All {
             let paging = Paging::read(context, size, &request.page_token)?;

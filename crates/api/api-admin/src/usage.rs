@@ -7,9 +7,10 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::keys::LimitsByKey;
 use tandem_api_base::paging::{PageSize, Paging};
+use tandem_api_base::projects::read_scope;
 use tandem_api_base::{Answer, Handles, Outcome};
 use tandem_control_plane::ControlPlane;
-use tandem_model::{Account, Quota, UsageLimits};
+use tandem_model::{Account, ProjectScope, ProjectState, Quota, UsageLimits};
 use tandem_settings::write_limits;
 use tandem_usage::{Budget, QuotaOwner, Totals, Usage};
 use tandem_wire::admin as wire;
@@ -40,6 +41,7 @@ impl UsageService {
         request: wire::ListUsageRequest,
     ) -> Outcome<wire::ListUsageResponse> {
         context.caller.check(Grant::SipRead)?;
+        let scope = read_scope(&context.caller, request.all_projects)?;
         let paging = Paging::read(
             context,
             PageSize::WHOLE.of(request.limit),
@@ -69,8 +71,14 @@ impl UsageService {
             .accounts()
             .iter()
             .filter_map(|account| self.usage_of_account(account));
-        let project = catalog
+        let customers = self.plane.customers();
+        let open = customers.iter().filter(|project| {
+            scope == ProjectScope::All && project.spec.state != ProjectState::Closed
+        });
+        let projects = catalog
             .project()
+            .into_iter()
+            .chain(open)
             .map(|project| Budget::of_project(project))
             .map(|budget| {
                 self.usage_of(
@@ -82,11 +90,7 @@ impl UsageService {
                 )
             });
         let page = paging.select(
-            project
-                .into_iter()
-                .chain(keys)
-                .chain(trunks)
-                .chain(accounts),
+            projects.chain(keys).chain(trunks).chain(accounts),
             |usage| {
                 let rank = KINDS.iter().position(|kind| *kind == usage.kind);
                 (rank, usage.id.clone())

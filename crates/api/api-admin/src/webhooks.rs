@@ -12,11 +12,11 @@ use tandem_api_base::messages::to_wire::timestamp;
 use tandem_api_base::paging::{PageSize, Paging};
 use tandem_api_base::request::{ADMIN_SERVICE, Reply, Request};
 use tandem_api_base::time::rfc3339;
-use tandem_api_base::{Answer, ApiError, Handles, Outcome};
+use tandem_api_base::{Answer, ApiError, Code, Handles, Outcome};
 use tandem_catalog::Command;
 use tandem_control_plane::ControlPlane;
 use tandem_model::{ProjectId, Timestamp, WebhookId};
-use tandem_webhooks::{Delivery, DeliveryState, DeliveryStatus, Webhooks};
+use tandem_webhooks::{Delivery, DeliveryState, DeliveryStatus, FailingReceiver, Webhooks};
 use tandem_wire::admin as wire;
 use tandem_wire::admin::{DeleteWebhookRequest, DeleteWebhookResponse};
 
@@ -79,18 +79,33 @@ impl WebhookService {
         })?;
         let size = PAGE_SIZE.of(request.limit);
         let paging = Paging::read(context, size, &request.page_token)?;
-        let mut events = self.own_events(&filter, &paging)?;
+        let search = request.search.trim().to_lowercase();
+        let mut events = self.own_events(&filter, &search, &paging)?;
+        let failing = self.webhooks.failing_receivers(self.plane.project());
+        let mut failing: Vec<_> = failing.into_iter().map(failing_receiver).collect();
         let (replies, unreachable_nodes) = self
             .ask_others(context, "ListWebhookEvents", &request)
             .await;
         for reply in replies {
             let list = reply.read::<wire::ListWebhookEventsResponse>()?;
-            events.extend(list.events);
+            // A node with release 0.4.0 does not search.
+            events.extend(list.events.into_iter().filter(|one| {
+                let texts = [
+                    &one.id,
+                    &one.event,
+                    &one.room_name,
+                    &one.call_id,
+                    &one.receiver,
+                ];
+                any_contains(texts.map(String::as_str), &search)
+            }));
+            failing.extend(list.failing_receivers);
         }
         let page = paging.select(events, position);
         Ok(wire::ListWebhookEventsResponse {
             events: page.items,
             next_page_token: page.next_token,
+            failing_receivers: summed(failing),
             unreachable_nodes,
         }
         .into())
@@ -100,6 +115,7 @@ impl WebhookService {
     fn own_events(
         &self,
         filter: &wire::WebhookEventFilter,
+        search: &str,
         paging: &Paging<Position>,
     ) -> Result<Vec<wire::WebhookEvent>, ApiError> {
         let node_id = self.plane.node_id();
@@ -116,7 +132,14 @@ impl WebhookService {
             let is_listed = paging
                 .after()
                 .is_some_and(|(time, id, receiver, node)| here <= (*time, id, receiver, *node));
-            !is_listed && matches_filter(delivery, status)
+            let texts = [
+                &*delivery.event_id,
+                &*delivery.event,
+                delivery.room(),
+                delivery.call(),
+                &*delivery.receiver,
+            ];
+            !is_listed && matches_filter(delivery, status) && any_contains(texts, search)
         };
         let listed = self.webhooks.list(selects, paging.size() + 1).into_iter();
         let events = listed.map(|(delivery, status)| event(delivery, status, node_id, has_body));
@@ -135,10 +158,11 @@ impl WebhookService {
             let text = "filter is empty: set id, or state to \"failed\"";
             return Err(ApiError::invalid(text).with("argument", "filter"));
         }
-        let here = self
-            .webhooks
-            .resend(selector(self.plane.project(), &filter)?)
-            .await;
+        let selects = selector(self.plane.project(), &filter)?;
+        let can_be_sent = |delivery: &Delivery, status: &DeliveryStatus| {
+            selects(delivery, status) && self.webhooks.has_receiver(delivery)
+        };
+        let here = self.webhooks.resend(can_be_sent).await;
         let mut queued = u32::try_from(here).unwrap_or(u32::MAX);
         let (replies, unreachable_nodes) = self
             .ask_others(context, "ResendWebhookEvents", &request)
@@ -147,11 +171,44 @@ impl WebhookService {
             queued =
                 queued.saturating_add(reply.read::<wire::ResendWebhookEventsResponse>()?.queued);
         }
+        if queued == 0 && !context.is_forwarded {
+            self.check_receiver(context, filter.clone()).await?;
+        }
         Ok(wire::ResendWebhookEventsResponse {
             queued,
             unreachable_nodes,
         }
         .into())
+    }
+
+    /// Fails if the latest event that a filter selects is for a webhook that was deleted.
+    async fn check_receiver(
+        &self,
+        context: &Context,
+        filter: wire::WebhookEventFilter,
+    ) -> Result<(), ApiError> {
+        let request = wire::ListWebhookEventsRequest {
+            filter: Some(filter),
+            limit: 1,
+            ..wire::ListWebhookEventsRequest::default()
+        };
+        let list = self.list_webhook_events(context, request).await?.message;
+        let Some(event) = list.events.into_iter().next() else {
+            return Ok(());
+        };
+        let delivery = Delivery {
+            receiver: event.receiver,
+            project: self.plane.project().to_field(),
+            ..Delivery::default()
+        };
+        if self.webhooks.has_receiver(&delivery) {
+            return Ok(());
+        }
+        let text = format!(
+            "the receiver {} no longer exists, so its events cannot be sent again: read them with `tandem webhook show ID`",
+            delivery.receiver
+        );
+        Err(ApiError::new(Code::FailedPrecondition, text))
     }
 
     /// The replies of the other nodes, and the number of nodes without one.
@@ -168,6 +225,42 @@ impl WebhookService {
             .await;
         (replies, context.missing_nodes.count())
     }
+}
+
+/// `search` is in lower case.
+fn any_contains(texts: [&str; 5], search: &str) -> bool {
+    search.is_empty()
+        || texts
+            .iter()
+            .any(|text| text.to_lowercase().contains(search))
+}
+
+fn failing_receiver(sum: FailingReceiver) -> wire::FailingReceiver {
+    wire::FailingReceiver {
+        receiver: sum.receiver,
+        url: (sum.url.map(|url| url.as_str().to_owned())).unwrap_or_default(),
+        pending_events: sum.pending,
+        failed_events: sum.failed,
+        error: sum.error,
+        next_attempt_seconds: (sum.next_attempt)
+            .map(|wait| wait.as_secs().try_into().unwrap_or(u32::MAX)),
+    }
+}
+
+/// Adds up the reports of several nodes on each receiver.
+fn summed(mut reports: Vec<wire::FailingReceiver>) -> Vec<wire::FailingReceiver> {
+    reports.sort_by(|one, other| one.receiver.cmp(&other.receiver));
+    reports.dedup_by(|report, sum| {
+        let is_same = report.receiver == sum.receiver;
+        if is_same {
+            sum.pending_events = sum.pending_events.saturating_add(report.pending_events);
+            sum.failed_events = sum.failed_events.saturating_add(report.failed_events);
+            let waits = [sum.next_attempt_seconds, report.next_attempt_seconds];
+            sum.next_attempt_seconds = waits.into_iter().flatten().min();
+        }
+        is_same
+    });
+    reports
 }
 
 fn position(event: &wire::WebhookEvent) -> Position {

@@ -31,7 +31,7 @@ pub use egress::config::{CallLayout, RecordingsConfig};
 pub use egress::index::{CallRecordings, ClusterIndex, ErasedRecordings, recorded_call};
 pub use egress::local::LocalRecorder;
 pub use feed::FeedService;
-pub use finder::{CallFinder, ExtraFilters, Scan, is_page_token, trunk_filter};
+pub use finder::{CallFinder, ExtraFilters, Scan, is_page_token, read_number_search, trunk_filter};
 pub use projects::from_wire::{numbers_update, replacement as project_replacement};
 pub use projects::to_wire::{change as project_change, project as project_message};
 pub use projects::{ProjectService, today};

@@ -1,7 +1,7 @@
 //! Remembers problems for the lifetime of their check. It has no clock of its own.
 
 use std::collections::BTreeMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_model::ProjectId;
 
@@ -101,6 +101,23 @@ impl Board {
         }
     }
 
+    /// Forgets the losses of one check or of all that are at least `min_age` old. Returns their number.
+    pub(crate) fn acknowledge(
+        &mut self,
+        wanted: Option<Check>,
+        min_age: Duration,
+        now: Instant,
+    ) -> usize {
+        let is_old =
+            |entry: &mut Entry| now.saturating_duration_since(entry.occurred_at) >= min_age;
+        self.sources
+            .iter_mut()
+            .filter(|((check, _), _)| check.is_loss() && wanted.is_none_or(|one| one == *check))
+            .flat_map(|(_, sources)| sources)
+            .map(|source| source.entries.extract_if(.., is_old).count())
+            .sum()
+    }
+
     /// Forgets the problems that are over, and returns the others in the order of their checks.
     pub(crate) fn problems(&mut self, now: Instant) -> Vec<Problem> {
         self.problems_of(|_| true, now)
@@ -177,8 +194,6 @@ impl Source {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
     use crate::share::Outcome::{Failed, Suspect};
 
@@ -212,6 +227,20 @@ mod tests {
             assert_eq!(shown_for(check, "own"), after_success, "{check:?}");
             assert_eq!(shown_for(check, "other"), without_success, "{check:?}");
         }
+    }
+
+    #[test]
+    fn acknowledgement_ends_only_losses_that_were_seen() {
+        let mut board = Board::new();
+        let start = Instant::now();
+        let (age, now) = (Duration::from_secs(5), start + Duration::from_secs(5));
+        board.add(occurrence(Check::CallsLost, "seen"), Failed, start);
+        board.add(occurrence(Check::CallsLost, "new"), Failed, now);
+        board.add(occurrence(Check::CallsFailing, "no loss"), Failed, start);
+        assert_eq!(board.acknowledge(Some(Check::RecordsLost), age, now), 0);
+        assert_eq!(board.acknowledge(None, age, now), 1);
+        let left = Vec::from_iter(board.problems(now).into_iter().map(|one| one.source));
+        assert_eq!(left, ["new", "no loss"]);
     }
 
     #[test]

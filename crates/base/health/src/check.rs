@@ -108,6 +108,7 @@ macro_rules! checks {
 checks! {
     MemberAway = "member-away", "nodes", Warning, State, "A member of the cluster does not answer.", "Start the node or repair its network. If it is gone for good, run `tandem cluster remove ID`.";
     MemberNotReady = "member-not-ready", "nodes", Warning, State, "A member runs, but takes no new calls: it is starting, draining or full.", "Read the node's `/readyz`, which says what it waits for.";
+    AllDrained = "all-drained", "nodes", Critical, State, "Every running gateway is drained or stopping, so the cluster takes no new calls.", "Run `tandem cluster undrain ID` for one of them, or start another gateway.";
     MemberNeedsAttention = "member-needs-attention", "nodes", Warning, State, "The leader has found a fault at a member, such as a new disk, or the member cannot reach the leader.", "Read the node's line in `tandem cluster status`.";
     MemberNotAsked = "member-not-asked", "nodes", Warning, State, "A member runs, but has not reported its own health, so its problems are unknown.", "Check its load, and the link to it.";
     MemberOutdated = "member-outdated", "nodes", Critical, Brief, "A member runs a release that is too old for this one. Upgraded nodes send it no calls, and refuse its requests.", "Upgrade that node, or stop it.";
@@ -160,6 +161,12 @@ impl Check {
     #[must_use]
     pub fn is_loss(self) -> bool {
         self.lifetime() == Lifetime::Loss
+    }
+
+    /// Whether an operator can end its problems. Those of guards are read from the log, and so would return.
+    #[must_use]
+    pub fn can_be_acknowledged(self) -> bool {
+        self.is_loss() && self != Self::GuardedChange
     }
 
     /// How long a problem stays after its last occurrence, if nothing has succeeded since.

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 use std::sync::Mutex;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tandem_model::ProjectId;
 use tandem_tasks::lock;
@@ -63,21 +63,26 @@ impl<'a> Incident<'a> {
     ///
     /// `text` is as in [`Problem::text`]. Occurrences with the same text are counted together.
     pub fn raise(self, text: impl Display) {
-        self.add(text, Outcome::Failed);
+        self.add(text, Outcome::Failed, 1);
+    }
+
+    /// Like [`Self::raise`], for a state that a timer finds again and again. It counts no occurrences.
+    pub fn hold(self, text: impl Display) {
+        self.add(text, Outcome::Failed, 0);
     }
 
     /// Like [`Self::raise`], for a bad call that healthy trunks have too, such as one to an unknown number. It takes more of
     /// these, and a larger share, to make a problem.
     pub fn suspect(self, text: impl Display) {
-        self.add(text, Outcome::Suspect);
+        self.add(text, Outcome::Suspect, 1);
     }
 
-    fn add(self, text: impl Display, outcome: Outcome) {
+    fn add(self, text: impl Display, outcome: Outcome, count: u64) {
         let mut text = text.to_string();
         text.truncate(text.floor_char_boundary(MAX_TEXT_LEN));
         let mut problem = Problem {
             source: self.source.to_owned(),
-            count: 1,
+            count,
             ..Problem::new(self.check, text).in_project(self.project)
         };
         if !self.remedy.is_empty() {
@@ -118,6 +123,12 @@ pub fn recent_problems() -> Vec<Problem> {
 #[must_use]
 pub fn recent_losses() -> Vec<Problem> {
     lock(&BOARD).problems_of(Check::is_loss, Instant::now())
+}
+
+/// Ends the losses of one check or of all, unless they have occurred within `min_age`. Returns their number.
+#[must_use]
+pub fn acknowledge_losses(check: Option<Check>, min_age: Duration) -> usize {
+    lock(&BOARD).acknowledge(check, min_age, Instant::now())
 }
 
 /// Takes over a problem of this node's former process, for the rest of its lifetime.

@@ -15,5 +15,5 @@ mod share;
 mod streaks;
 
 pub use check::{Check, Severity};
-pub use incident::{Incident, recent_losses, recent_problems, restore};
+pub use incident::{Incident, acknowledge_losses, recent_losses, recent_problems, restore};
 pub use problem::Problem;

@@ -25,6 +25,7 @@ mod header_rules;
 mod hold;
 mod id;
 mod info_types;
+pub mod list_entry;
 mod media;
 mod number;
 mod number_block;
@@ -71,6 +72,7 @@ mod url_attribute;
 mod usage_limits;
 mod vault_key;
 mod webhook;
+mod written_number;
 
 pub use self::opening_hours::{InvalidHours, OpeningHours};
 pub use account::{Account, AccountOptions, AccountSpec};
@@ -100,8 +102,8 @@ pub use id::{
 };
 pub use info_types::InfoTypes;
 pub use media::{CodecChoice, MediaConfig, MediaEncryption};
-pub use number::{InvalidNumber, PhoneNumber, international, normalize};
-pub use number_block::{InvalidBlock, NumberBlock, Stem, StemForm, number_keys};
+pub use number::{InvalidBlock, InvalidNumber, PhoneNumber, international, normalize};
+pub use number_block::{NumberBlock, Stem, StemForm, number_keys};
 pub use number_diff::{NumberDiff, missing_numbers};
 pub use number_search::NumberSearch;
 pub use numbering::ReceivedFormat;

@@ -62,6 +62,8 @@ pub struct CallPath {
     side_counts: Vec<usize>,
     /// The one of the last rule's weighted agents that the call gets. Unknown if chance decides, and for a retraced call.
     chosen_agent: Option<Box<str>>,
+    /// The keys that the caller has pressed in a menu that lacks them, each with the index of its rule.
+    wrong_keys: Vec<(usize, char)>,
     stop: Option<Stop>,
 }
 
@@ -207,6 +209,10 @@ impl CallPath {
         self.chosen_agent.as_deref()
     }
 
+    pub(crate) fn wrong_keys(&self) -> &[(usize, char)] {
+        &self.wrong_keys
+    }
+
     pub(crate) fn region(&self) -> Option<&Region> {
         self.region.as_ref()
     }
@@ -280,6 +286,7 @@ impl<'a> CallPathFinder<'a> {
             region: None,
             side_counts: Vec::new(),
             chosen_agent: None,
+            wrong_keys: Vec::new(),
             stop: None,
         };
         Self {
@@ -380,10 +387,11 @@ impl<'a> CallPathFinder<'a> {
 
     /// `None` if the call stays at its rule. Pending exits that the rule does not have are dropped.
     fn next_exit(
-        &self,
+        &mut self,
         pending: &mut impl Iterator<Item = RuleExit>,
     ) -> Result<Option<RuleExit>, Stop> {
-        let spec = &self.rule().spec;
+        let rule = Arc::clone(self.rule());
+        let spec = &rule.spec;
         if self.path.time.is_closed(self.rule()) {
             return Ok(Some(RuleExit::Closed));
         }
@@ -400,6 +408,9 @@ impl<'a> CallPathFinder<'a> {
             let Some(menu) = spec.attributes.menu_policy().filter(|_| is_choice) else {
                 continue;
             };
+            if let RuleExit::Key(key) = exit {
+                self.path.wrong_keys.push((self.path.hops.len(), key));
+            }
             if menu.otherwise().is_some() {
                 return Ok(Some(RuleExit::Otherwise));
             }

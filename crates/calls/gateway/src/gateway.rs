@@ -97,7 +97,8 @@ impl Gateway {
                 command_sender: sender.clone(),
                 shared: Arc::clone(&shared),
                 resolver: None,
-                is_draining: false,
+                // A drain may have outlasted a restart.
+                is_draining: services.nodes.is_draining(),
                 calls: CallTable::default(),
                 edge: Edge::new(config.edge.clone(), services.plane.clone(), sender.clone()),
                 auth: Authenticator::new(

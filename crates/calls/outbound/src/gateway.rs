@@ -279,9 +279,10 @@ impl LocalGateway {
         }
         let no = |reason, text| Err(NotTaken::new(reason, text));
         match self.nodes.own_state() {
-            GatewayState::Draining => {
-                no(ReasonCode::GatewaysDraining, "the gateway is shutting down")
-            }
+            GatewayState::Draining => no(
+                ReasonCode::GatewaysDraining,
+                "the gateway is drained or stopping",
+            ),
             GatewayState::Ready(load) if load.is_full() => no(
                 ReasonCode::GatewaysFull,
                 "the gateway has reached its limit of calls or of load",

@@ -101,6 +101,8 @@ pub enum TelephonyCommand {
 pub enum AdminCommand {
     /// Show on one screen whether all is well (exit code 2 if not)
     Status(Common),
+    /// Remove past losses, such as lost calls, from the status, the console and the alerts
+    Acknowledge(doctor::AcknowledgeArgs),
     /// Try a node from here: DNS, certificates, ports, and a call with audio (exit code 2 for a problem)
     Doctor(doctor::DoctorArgs),
     /// List and follow changes, show past objects, and export them for an audit
@@ -180,6 +182,7 @@ impl AdminCommand {
         match self {
             Self::History(args) => history::list::run(*args, out),
             Self::Status(common) => doctor::status(&common, out),
+            Self::Acknowledge(args) => doctor::acknowledge(&args, out),
             Self::Doctor(args) => doctor::run(&args, out),
             Self::Diff(args) => history::diff::run(&args, out),
             Self::Rollback(args) => history::rollback::run(&args, out),

@@ -43,6 +43,9 @@ const WIDE: &[Column<Usage>] = &[
 /// The options of `tandem usage`.
 #[derive(Debug, Args)]
 pub struct UsageArgs {
+    /// Also list each other project; only for admins of the default project
+    #[arg(long)]
+    all_projects: bool,
     #[command(flatten)]
     completeness: Completeness,
     #[command(flatten)]
@@ -51,7 +54,10 @@ pub struct UsageArgs {
 
 pub(crate) fn run(args: &UsageArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let view = &args.view;
-    let request = ListUsageRequest::default();
+    let request = ListUsageRequest {
+        all_projects: args.all_projects,
+        ..ListUsageRequest::default()
+    };
     let fetch = || Ok(view.client()?.call(&methods::LIST_USAGE, &request)?);
     let list = view.show_and_return(fetch, out, |output, list| {
         output.table(COLUMNS, WIDE, &list.items)

@@ -132,10 +132,16 @@ impl<O: Ord + Clone> NumberSet<O> {
 
     /// The numbers that contain the digits of a normalised number, and the blocks that have that number.
     pub fn found_by<'a>(&'a self, number: &'a str, first: &'a str) -> Numbers<'a> {
-        let blocks = self.blocks_with(number).split_off(first).into_iter();
+        let search = tandem_model::NumberSearch(number);
+        let blocks: BTreeSet<_> = search
+            .whole_numbers()
+            .iter()
+            .flat_map(|whole| self.blocks_with(whole))
+            .filter(|block| *block >= first)
+            .collect();
         merged(vec![
-            self.containing(number.trim_start_matches('+'), first),
-            Box::new(blocks),
+            self.containing(search.part().trim_start_matches('+'), first),
+            Box::new(blocks.into_iter()),
         ])
     }
 }

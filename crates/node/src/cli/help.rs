@@ -9,7 +9,10 @@ const MAX_GROUP_EXAMPLES: usize = 6;
 
 /// The headings of the first page, each with its commands.
 const HEADINGS: [(&str, &str); 8] = [
-    ("Run a node", "dev serve status doctor config public-ip"),
+    (
+        "Run a node",
+        "dev serve status acknowledge doctor config public-ip",
+    ),
     (
         "Route calls",
         "trunk rule number route-set account region explain",

@@ -47,6 +47,7 @@ impl State {
         let membership = Membership::start(&plane, &tasks);
         let nodes = || Arc::clone(&membership.nodes);
         nodes().introduce(member::facts(config));
+        nodes().restore_drain(&config.storage.dir);
         if !config.history.retention.is_zero() {
             let compact = tandem_api::compact_regularly(plane.clone(), config.history.retention);
             tasks.spawn("compaction of the history", compact);

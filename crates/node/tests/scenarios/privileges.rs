@@ -40,6 +40,7 @@ const OPERATIONS: [&str; 12] = [
     "Cluster",
     "Drain",
     "Undrain",
+    "Acknowledge",
     "MoveCall",
     "Erase",
     "Compact",

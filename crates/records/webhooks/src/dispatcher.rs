@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use tandem_health::{Check, Incident};
 use tandem_http_client::HttpClient;
 use tandem_model::ProjectId;
-use tandem_tasks::{CancellationToken, ProcessorShare, catch_panic, coarse_interval};
+use tandem_tasks::{CancellationToken, ProcessorShare, catch_panic, coarse_interval, lock};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
@@ -171,10 +171,10 @@ impl Dispatcher {
                     .then(|| self.share_by_project.entry(project).or_default().clone());
                 let receivers = Arc::clone(&self.receivers);
                 let http = Arc::clone(&self.http);
-                let limit = self.shared.config.retries.timeout;
+                let shared = Arc::clone(&self.shared);
                 self.attempts.spawn(async move {
                     let running =
-                        catch_panic("webhook request", attempt.run(receivers, &http, limit));
+                        catch_panic("webhook request", attempt.run(receivers, &http, &shared));
                     let result = match share {
                         Some(share) => Box::pin(share.run(running)).await,
                         None => running.await,
@@ -259,6 +259,9 @@ impl Dispatcher {
             longest_delay = longest_delay.max(delay);
             count > 0
         });
+        *lock(&self.shared.retries) = (self.state_by_receiver.iter())
+            .filter_map(|(name, state)| Some((name.clone(), state.schedule.poll_timeout()?)))
+            .collect();
         self.http.close_idle(now);
         let mut outbox = self.shared.outbox();
         let failed = outbox.failed_count();

@@ -1,12 +1,14 @@
-use std::sync::{Mutex, MutexGuard};
+use std::collections::HashMap;
+use std::sync::{Mutex, MutexGuard, Weak};
+use std::time::Instant;
 
 use tandem_disk::Space;
 use tandem_tasks::lock;
 use tokio::sync::{Notify, watch};
 
-use crate::WebhooksConfig;
 use crate::erasures::Erasures;
 use crate::outbox::Outbox;
+use crate::{CallbackSender, WebhooksConfig};
 
 /// The state that the senders, the writer and the dispatcher share.
 pub(crate) struct Shared {
@@ -17,12 +19,16 @@ pub(crate) struct Shared {
     erasures: Mutex<Erasures>,
     /// The disk of the journal at the last write.
     space: Mutex<Option<Space>>,
+    /// The time of the next retry by receiver, as of the dispatcher's last report.
+    pub(crate) retries: Mutex<HashMap<String, Instant>>,
     /// Wakes the writer.
     pub(crate) changed: Notify,
     /// The last sequence number that the writer has tried to store in the journal. Later deliveries are not sent yet.
     /// Otherwise, after a crash, a receiver could know of a room or call that the journal lacks, and never learn of its
     /// end.
     pub(crate) released: watch::Sender<u64>,
+    /// `None` until the node has read its keys from the log.
+    pub(crate) callback_sender: watch::Sender<Option<Weak<dyn CallbackSender>>>,
 }
 
 impl Shared {
@@ -33,7 +39,9 @@ impl Shared {
             outbox: Mutex::new(outbox),
             erasures: Mutex::default(),
             space: Mutex::default(),
+            retries: Mutex::default(),
             changed: Notify::new(),
+            callback_sender: watch::Sender::new(None),
         }
     }
 

@@ -5,26 +5,30 @@
 
 use std::collections::HashSet;
 use std::io;
-use std::sync::Arc;
-use std::time::Duration;
+use std::sync::{Arc, Weak};
+use std::time::{Duration, Instant};
 
-use tandem_model::{Erasure, ProjectLimits};
-use tandem_tasks::TaskGroup;
+use tandem_model::{Erasure, ProjectId, ProjectLimits};
+use tandem_tasks::{TaskGroup, lock};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::spawn_blocking;
 
 use crate::budget::project_budget;
 use crate::dispatcher::Dispatcher;
+use crate::failing::{self, FailingReceiver};
+use crate::outbox::Outbox;
 use crate::shared::Shared;
 use crate::writer::{Writer, open_journal};
 use crate::{
-    Delivery, DeliveryState, DeliveryStatus, Mirror, Orphans, Receivers, Subject, WebhooksConfig,
+    CallbackSender, Delivery, DeliveryState, DeliveryStatus, Mirror, Orphans, Receivers, Subject,
+    WebhooksConfig,
 };
 
 /// The webhook deliveries of a node. Clones share them.
 #[derive(Clone)]
 pub struct Webhooks {
     shared: Arc<Shared>,
+    receivers: Arc<dyn Receivers>,
 }
 
 /// Owns the tasks that store and deliver.
@@ -50,14 +54,19 @@ impl Webhooks {
             dispatcher: TaskGroup::current(),
             writer: TaskGroup::current(),
         };
-        let dispatcher =
-            Dispatcher::new(Arc::clone(&shared), receivers).run(owner.dispatcher.stopping());
+        let dispatcher = Dispatcher::new(Arc::clone(&shared), Arc::clone(&receivers))
+            .run(owner.dispatcher.stopping());
         owner
             .dispatcher
             .spawn_graceful("dispatcher of webhooks", dispatcher);
         let writer = Writer::new(Arc::clone(&shared), journal).run(owner.writer.stopping());
         owner.writer.spawn_graceful("writer of webhooks", writer);
-        Ok((Self { shared }, owner))
+        Ok((Self { shared, receivers }, owner))
+    }
+
+    /// Names the sender of status callbacks, which wait until then. It is weak, so that it may keep this handle.
+    pub fn set_callback_sender(&self, sender: Weak<dyn CallbackSender>) {
+        self.shared.callback_sender.send_replace(Some(sender));
     }
 
     /// Queues the deliveries of an event, and stores the new state of its subject in the same write. Does not wait for the
@@ -149,6 +158,7 @@ impl Webhooks {
                 .filter(|(.., status)| status.state() == DeliveryState::Pending)
                 .map(|(_, delivery, _)| key(delivery))
                 .collect();
+            let last_own = outbox.last_sequence();
             for (delivery, status) in orphans.entries {
                 if !known.contains(&key(&delivery))
                     && !self
@@ -159,7 +169,12 @@ impl Webhooks {
                     outbox.adopt(delivery, status);
                 }
             }
+            outbox.note_adoption(orphans.lease.owner, last_own);
         });
+    }
+
+    pub(crate) fn give_back(&self, owner: u64, copies: &Outbox) {
+        self.shared.change(|outbox| outbox.give_back(owner, copies));
     }
 
     /// The subjects that have not ended, including those of earlier processes. The latest comes first, so that a track
@@ -192,6 +207,31 @@ impl Webhooks {
             .take_while(|(_, delivery, _)| delivery.created_at >= oldest)
             .map(|(_, delivery, status)| (delivery.clone(), status.clone()))
             .collect()
+    }
+
+    /// The receivers of a project that have failed events, or an event that waits for a further attempt.
+    #[must_use]
+    pub fn failing_receivers(&self, project: ProjectId) -> Vec<FailingReceiver> {
+        let counted = failing::count(&self.shared.outbox(), project);
+        let now = Instant::now();
+        let complete = |(sum, delivery): (FailingReceiver, Delivery)| {
+            // Without a time, an attempt is under way.
+            let retry = lock(&self.shared.retries).get(&delivery.receiver).copied();
+            FailingReceiver {
+                url: self.receivers.shown_url(&delivery),
+                next_attempt: (sum.pending > 0)
+                    .then(|| retry.unwrap_or(now).saturating_duration_since(now)),
+                receiver: delivery.receiver,
+                ..sum
+            }
+        };
+        counted.into_iter().map(complete).collect()
+    }
+
+    /// Whether the receiver of a delivery still exists.
+    #[must_use]
+    pub fn has_receiver(&self, delivery: &Delivery) -> bool {
+        self.receivers.shown_url(delivery).is_some()
     }
 
     /// Queues the selected deliveries again, in their order and behind all others, and returns their number. Skips pending

@@ -14,7 +14,13 @@ impl ClusterService {
         self.commands.check_operator(&context.caller)?;
         if self.is_for_other_node(request) {
             self.forward_drain(context, request, "Drain").await?;
-        } else if request.hand_over {
+            return Ok(self.status().into());
+        }
+        // A later Drain without `keep`, such as a hand-over, does not shorten a kept one.
+        if request.keep {
+            self.keep_drain(true).await?;
+        }
+        if request.hand_over {
             self.nodes.set_admission(Admission::HandingOver);
         } else {
             self.nodes.set_admission(Admission::Drained);
@@ -28,13 +34,27 @@ impl ClusterService {
             let text = "hand_over is true, but Undrain moves no calls: leave it out, or use Drain";
             return Err(ApiError::new(Code::InvalidArgument, text));
         }
+        if request.keep {
+            let text = "keep is true, but Undrain ends every drain: leave it out, or use Drain";
+            return Err(ApiError::new(Code::InvalidArgument, text));
+        }
         if self.is_for_other_node(request) {
             self.forward_drain(context, request, "Undrain").await?;
-        } else if self.nodes.set_admission(Admission::Open) == Admission::ShuttingDown {
+            return Ok(self.status().into());
+        }
+        self.keep_drain(false).await?;
+        if self.nodes.set_admission(Admission::Open) == Admission::ShuttingDown {
             let text = "the node is shutting down: start it again when it has stopped";
             return Err(ApiError::new(Code::FailedPrecondition, text));
         }
         Ok(self.status().into())
+    }
+
+    async fn keep_drain(&self, is_kept: bool) -> Result<(), ApiError> {
+        self.nodes.keep_drain(is_kept).await.map_err(|error| {
+            let text = format!("the drain cannot be saved: {error}: check storage.dir");
+            ApiError::not_applied(text)
+        })
     }
 
     /// Node 0 stands for the node that has received the request.
@@ -61,10 +81,16 @@ impl ClusterService {
             );
             ApiError::new(error.code, text)
         };
-        self.forwarder
+        let reply = self
+            .forwarder
             .to_node(node_id, (ADMIN_SERVICE, method), &asked)
             .await
             .map_err(unconfirmed)?;
+        if request.keep && !reply.read::<wire::ClusterStatusResponse>()?.is_drain_kept {
+            let text =
+                format!("node {node_id} is drained only until its restart: upgrade it first");
+            return Err(ApiError::new(Code::FailedPrecondition, text));
+        }
         // The response shows the members' states, which would otherwise be those from before the change.
         self.nodes.fetch_heartbeats().await;
         Ok(())

@@ -15,7 +15,7 @@ use tandem_api_base::{Answer, ApiError, Code, Handles};
 use tandem_catalog::Command;
 use tandem_catalog::joining::JoinCommand;
 use tandem_control_plane::{
-    ControlPlane, Leader, Member, MemberStatus, MembershipError, Role, Roles, Status,
+    ControlPlane, Leader, Member, MemberStatus, MembershipError, NotApplied, Role, Roles, Status,
 };
 use tandem_membership::nodes::{HEARTBEAT_EXPIRY, Nodes};
 use tandem_membership::promotion::promote;
@@ -229,7 +229,15 @@ impl ClusterService {
     }
 
     pub(super) fn status(&self) -> wire::ClusterStatusResponse {
-        let status = self.plane.status();
+        let mut status = self.plane.status();
+        // Raft remembers its last leader until the next election, which a minority cannot hold.
+        let lacks_quorum = status.write_obstacle == Some(NotApplied::NoQuorum.to_string());
+        if lacks_quorum || !self.plane.hears_leader() {
+            status.leader = None;
+            if status.state == Role::Leader {
+                status.state = Role::Follower;
+            }
+        }
         let members = status.members.iter();
         let is_heard = |id: u64| {
             self.nodes
@@ -274,6 +282,7 @@ impl ClusterService {
             write_obstacle: write_obstacle.unwrap_or_default(),
             timing: if status.is_slow { "regions" } else { "local" }.to_owned(),
             revision_lag: status.revision_lag,
+            is_drain_kept: self.nodes.is_drain_kept(),
             floating_ips: self.gateways.floating_ips(status.members.keys().copied()),
             own: Some(wire::ClusterNode {
                 node_id: status.node_id,

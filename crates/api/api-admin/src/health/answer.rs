@@ -51,6 +51,7 @@ pub(super) fn problem(
         node_ids: node_ids.to_vec(),
         count: problem.count,
         age_seconds: problem.age.as_secs().try_into().unwrap_or(u32::MAX),
+        can_acknowledge: check.can_be_acknowledged(),
     }
 }
 

@@ -53,6 +53,7 @@ pub(super) fn shared(
         }
         problems.extend(skewed_clock(member, status.node_id));
     }
+    problems.extend(all_drained(&status.members, running));
     problems.extend(too_few_voters(&status.members));
     problems.extend(status.floating_ips.iter().filter_map(misplaced_address));
     problems
@@ -93,6 +94,21 @@ fn unready(member: &ClusterMember, is_running: bool) -> Option<Problem> {
         )),
         "full" => not_ready().with_remedy("Add a gateway, or raise limits.calls."),
         _ => not_ready(),
+    })
+}
+
+fn all_drained(members: &[ClusterMember], running: &BTreeMap<u64, bool>) -> Option<Problem> {
+    let states: Vec<_> = members
+        .iter()
+        .filter(|member| running.get(&member.node_id) != Some(&false))
+        // A node outside a cluster has no roles.
+        .filter(|member| member.roles.is_empty() || member.roles.iter().any(|one| one == "gateway"))
+        .filter_map(|member| Some(member.load.as_ref()?.state.as_str()))
+        .filter(|state| *state != "away")
+        .collect();
+    (!states.is_empty() && states.iter().all(|state| *state == "draining")).then(|| {
+        let text = "no node takes new calls, because every running gateway is drained";
+        Problem::new(Check::AllDrained, text)
     })
 }
 

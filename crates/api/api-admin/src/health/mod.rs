@@ -16,6 +16,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::to_wire::timestamp;
+use tandem_api_base::projects::check_default;
 use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Handles, Outcome, method_table};
 use tandem_control_plane::ControlPlane;
@@ -121,6 +122,29 @@ impl HealthChecks {
         Ok(audience.without_hidden_nodes(response).into())
     }
 
+    async fn acknowledge_losses(
+        &self,
+        context: &Context,
+        request: wire::AcknowledgeLossesRequest,
+    ) -> Outcome<wire::AcknowledgeLossesResponse> {
+        context.caller.check(Grant::Operate)?;
+        check_default(&context.caller)?;
+        let min_age = Duration::from_secs(request.min_age_seconds.into());
+        let here = tandem_health::acknowledge_losses(loss_check(&request.check)?, min_age);
+        let mut acknowledged = u32::try_from(here).unwrap_or(u32::MAX);
+        let asked = Request::protobuf(context, &request);
+        let method = (ADMIN_SERVICE, "AcknowledgeLosses");
+        for reply in self.forwarder.ask_other_nodes(method, &asked).await {
+            let other: wire::AcknowledgeLossesResponse = reply.read()?;
+            acknowledged = acknowledged.saturating_add(other.acknowledged);
+        }
+        let response = wire::AcknowledgeLossesResponse {
+            acknowledged,
+            unreachable_nodes: context.missing_nodes.count(),
+        };
+        Ok(response.into())
+    }
+
     async fn ask_other_nodes(
         &self,
         context: &Context,
@@ -206,6 +230,22 @@ impl HealthChecks {
     }
 }
 
+/// `None` for an empty name, which stands for all losses.
+fn loss_check(name: &str) -> Result<Option<Check>, ApiError> {
+    let check = Check::parse(name).filter(|check| check.can_be_acknowledged());
+    if check.is_some() || name.is_empty() {
+        return Ok(check);
+    }
+    let names: Vec<_> = Check::ALL
+        .iter()
+        .filter(|check| check.can_be_acknowledged())
+        .map(|check| check.name())
+        .collect();
+    let names = names.join(", ");
+    let text = format!("check: {name:?} reports no past loss: write one of {names}");
+    Err(ApiError::invalid(text).with("field", "check"))
+}
+
 /// The text of a finding ends with its remedy.
 fn to_problem(project: ProjectId, finding: wire::Finding) -> Problem {
     let check = Check::parse(&finding.subject).unwrap_or(Check::Settings);
@@ -218,5 +258,6 @@ method_table! {
     HealthChecks;
     "tandem.admin.v1.Admin" {
         "GetHealth" => get_health, AnyNode Reads;
+        "AcknowledgeLosses" => acknowledge_losses, AnyNode ChangesNodes;
     }
 }

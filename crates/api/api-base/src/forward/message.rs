@@ -5,7 +5,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use tandem_catalog::Origin;
+use tandem_membership::enrolment::Secret;
 use tandem_model::{EventId, Revision};
 use tandem_peers::is_unsent;
 use tandem_telemetry::spans::{self, TRACEPARENT};
@@ -25,6 +27,7 @@ const MAX_ANSWER_LEN: usize = MAX_MESSAGE_LEN - 2 * PAGE_LEN;
 
 const EVENT_ID: &str = "tandem-event-id";
 const MAY_BE_REPEAT: &str = "tandem-may-be-repeat";
+const REQUEST_SECRET: &str = "tandem-request-secret";
 const ORIGIN: &str = "tandem-origin";
 const EXPECTED: &str = "tandem-expected-revision";
 
@@ -59,7 +62,12 @@ pub(super) fn write_request(
 fn headers(context: &Context) -> BTreeMap<String, String> {
     let expected = context.expected_revision;
     let comment = Some(&*context.comment).filter(|comment| !comment.is_empty());
+    let secret = context.request_secret.as_ref().map(Secret::reveal);
     let headers = [
+        (
+            REQUEST_SECRET,
+            secret.map(|bytes| BASE64_STANDARD.encode(bytes)),
+        ),
         (EVENT_ID, context.event_id.as_ref().map(ToString::to_string)),
         (EXPECTED, expected.map(|revision| revision.to_string())),
         (MAY_BE_REPEAT, context.has_idempotency_key.then(String::new)),
@@ -102,6 +110,8 @@ pub(super) fn read_request(message: wire::CallRequest) -> Result<Request, ApiErr
         wait_revision: None,
         event_id: event_id.map_err(|_| unreadable("name"))?,
         has_idempotency_key: header(MAY_BE_REPEAT).is_some(),
+        request_secret: header(REQUEST_SECRET)
+            .and_then(|text| Secret::from_bytes(&BASE64_STANDARD.decode(text).ok()?)),
         is_forwarded: true,
         ..Context::default()
     };
@@ -178,7 +188,7 @@ pub(super) fn read_answer(
 pub(super) fn unreachable(status: &Status) -> ApiError {
     let text = format!("the node cannot be reached: {}", status.message());
     if is_unsent(status) {
-        return ApiError::not_applied(text);
+        return ApiError::not_applied(format!("nothing was changed, because {text}"));
     }
     ApiError::unknown(text)
 }

@@ -22,7 +22,7 @@ use tandem_api_base::request::{ADMIN_SERVICE, Request};
 use tandem_api_base::{ApiError, Outcome};
 use tandem_call_log::{CallQuery, CallState, Direction};
 use tandem_call_store::{StoredCall, Table};
-use tandem_model::{PhoneNumber, ProjectScope, ReasonCode, RouteSet};
+use tandem_model::{NumberSearch, PhoneNumber, ProjectScope, ReasonCode, RouteSet};
 use tandem_wire::admin as wire;
 
 use super::CallFinder;
@@ -145,6 +145,11 @@ impl CallFinder {
         }
         let page = merge.into_page();
         answer.calls = page.calls;
+        if request.with_recordings {
+            let recordings = self.records.recordings();
+            let problems = recordings.add_ids(&mut answer.calls).await;
+            answer.problems.extend(problems);
+        }
         answer.next_page_token = page.next.as_ref().map(write_token).unwrap_or_default();
         Ok(answer.into())
     }
@@ -354,6 +359,7 @@ fn query<'a>(
     extra: &'a ExtraFilters,
     hides_numbers: bool,
 ) -> Result<CallQuery<'a>, ApiError> {
+    let number = read_number_search("number", &request.number)?;
     Ok(CallQuery {
         states: match request.which.as_str() {
             "" | "all" => &[],
@@ -387,7 +393,7 @@ fn query<'a>(
         },
         from: PhoneNumber::new(&request.from).as_str().to_owned(),
         to: PhoneNumber::new(&request.to).as_str().to_owned(),
-        number: PhoneNumber::new(&request.number).as_str().to_owned(),
+        number: NumberSearch(number.as_str()).part().to_owned(),
         has_whole_numbers: extra.has_whole_numbers,
         text: &extra.text,
         end_status: &extra.end_status,
@@ -425,6 +431,15 @@ fn max_mos(wanted: Option<f32>) -> Result<Option<f32>, ApiError> {
         }
         Some(_) | None => Ok(wanted),
     }
+}
+
+/// Reads a number, or a part of one, that a person searches for.
+///
+/// # Errors
+/// As [`NumberSearch::read`], with the name of the field.
+pub fn read_number_search(field: &'static str, text: &str) -> Result<PhoneNumber, ApiError> {
+    NumberSearch::read(text)
+        .map_err(|error| ApiError::invalid(format!("{field}: {error}")).with("field", field))
 }
 
 /// Checks the `trunk_id` by which calls are filtered.

@@ -23,7 +23,7 @@ use tandem_model::CallId;
 use tandem_wire::admin as wire;
 
 pub use self::cursor::ExtraFilters;
-pub use self::list::{Scan, is_page_token, trunk_filter};
+pub use self::list::{Scan, is_page_token, read_number_search, trunk_filter};
 use crate::call_to_wire::unknown;
 use crate::call_view::{CallView, RecordDefects};
 use crate::records::Records;

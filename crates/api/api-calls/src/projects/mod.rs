@@ -52,7 +52,7 @@ impl ProjectService {
     /// Creates a project with its first key.
     ///
     /// # Errors
-    /// `already_exists` for the repeat of a recorded request, because a secret is shown only once.
+    /// `already_exists` for the repeat of a recorded request, unless its idempotency key is secret.
     pub async fn create_project(
         &self,
         context: &Context,
@@ -82,7 +82,7 @@ impl ProjectService {
             .get(project.first_key.as_str())
             .and_then(|key| keys.open(&key));
         // A retry between nodes is recorded once too, and gets the secret of its first attempt.
-        let key = key.filter(|key| !context.has_idempotency_key || key.secret() == drawn);
+        let key = key.filter(|key| !context.may_be_replayed() || key.secret() == drawn);
         let message = wire::CreateProjectResponse {
             secret: key
                 .ok_or_else(|| secret_not_shown(project.id))?
@@ -200,7 +200,16 @@ impl ProjectService {
         )?;
         let catalog = self.plane.catalog();
         let customers = self.plane.customers();
+        let text = request.search.trim().to_lowercase();
+        // The text may be a name, so it need not be a valid number.
+        let number = tandem_model::PhoneNumber::new(&text);
+        let is_found = tandem_model::NumberSearch(number.as_str()).matcher();
         let projects = catalog.project().into_iter().chain(customers.iter());
+        let projects = projects.filter(|project| {
+            project.spec.name.to_lowercase().contains(&text)
+                || project.id.to_string().contains(&text)
+                || project.spec.numbers.iter().any(&is_found)
+        });
         let page = paging.select(
             projects.map(|project| to_wire::project(project)),
             |project| project.id.clone(),

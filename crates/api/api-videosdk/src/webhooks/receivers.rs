@@ -88,6 +88,12 @@ impl CatalogReceivers {
 }
 
 impl Receivers for CatalogReceivers {
+    fn shown_url(&self, delivery: &Delivery) -> Option<WebhookUrl> {
+        let id = WebhookId::try_new(&delivery.receiver).ok()?;
+        let catalog = self.plane.catalog_of(delivery.project_id());
+        Some(catalog.webhook(&id)?.spec.url.without_tokens())
+    }
+
     fn target(&self, delivery: &Delivery) -> Result<Target, String> {
         Ok(Target {
             url: self.url_of(delivery)?,

@@ -77,6 +77,13 @@ impl Subscribers {
 }
 
 impl Receivers for Subscribers {
+    fn shown_url(&self, delivery: &Delivery) -> Option<WebhookUrl> {
+        match self.url_by_name.get(&delivery.receiver) {
+            Some(url) => Some(url.without_tokens()),
+            None => self.catalog.shown_url(delivery),
+        }
+    }
+
     fn target(&self, delivery: &Delivery) -> Result<Target, String> {
         if WebhookEvent::try_new(&delivery.event).is_ok() {
             return self.catalog.target(delivery);

@@ -146,6 +146,7 @@ const ROWS: &[(Needs, &[&str])] = &[
             "CompactHistory",
             "Drain",
             "Undrain",
+            "AcknowledgeLosses",
             "MoveCall",
             "EraseCalls",
         ],

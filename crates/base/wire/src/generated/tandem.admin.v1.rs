@@ -502,6 +502,9 @@ pub struct ListProjectsRequest {
     pub limit: u32,
     #[prost(string, tag = "2")]
     pub page_token: ::prost::alloc::string::String,
+    /// Only the projects whose name or id contains this text, or that have reserved this number or one that contains it.
+    #[prost(string, tag = "3")]
+    pub search: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListProjectsResponse {
@@ -1276,6 +1279,27 @@ pub struct HealthProblem {
     /// The time since its last occurrence.
     #[prost(uint32, tag = "9")]
     pub age_seconds: u32,
+    /// Whether it is a past loss, which AcknowledgeLosses ends.
+    #[prost(bool, tag = "10")]
+    pub can_acknowledge: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcknowledgeLossesRequest {
+    /// The name of a check, such as "calls-lost". Empty for all checks that report losses.
+    #[prost(string, tag = "1")]
+    pub check: ::prost::alloc::string::String,
+    /// Keeps the losses that have occurred again within this time, which the operator may not have seen.
+    #[prost(uint32, tag = "2")]
+    pub min_age_seconds: u32,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcknowledgeLossesResponse {
+    /// The number of problems that have ended, counted at each node.
+    #[prost(uint32, tag = "1")]
+    pub acknowledged: u32,
+    /// The number of nodes that did not answer. They keep their problems.
+    #[prost(uint32, tag = "2")]
+    pub unreachable_nodes: u32,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HealthSubject {
@@ -2865,6 +2889,9 @@ pub struct ListUsageRequest {
     /// `next_page_token` of the previous page.
     #[prost(string, tag = "2")]
     pub page_token: ::prost::alloc::string::String,
+    /// Also lists each other project, with its own limits. Only for keys that act in all projects.
+    #[prost(bool, tag = "3")]
+    pub all_projects: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListUsageResponse {
@@ -3031,6 +3058,7 @@ pub struct ListCallsRequest {
     #[prost(uint64, tag = "13")]
     pub node_id: u64,
     /// The calling or the called number. With a leading "+" it is the beginning of that number, and else a part of it.
+    /// The leading zeros of a national or international form are ignored.
     #[prost(string, tag = "14")]
     pub number: ::prost::alloc::string::String,
     /// The whole Call-ID.
@@ -3048,6 +3076,9 @@ pub struct ListCallsRequest {
     /// Includes the calls of all projects. Only for admins of the default project.
     #[prost(bool, tag = "19")]
     pub all_projects: bool,
+    /// Fills `recording_ids`, which takes a further search for each 100 calls.
+    #[prost(bool, tag = "20")]
+    pub with_recordings: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListCallsResponse {
@@ -3458,6 +3489,9 @@ pub struct ListWebhookEventsRequest {
     /// `next_page_token` of the previous page.
     #[prost(string, tag = "3")]
     pub page_token: ::prost::alloc::string::String,
+    /// Only the events whose id, name, room, call or receiver contains this text, in upper or lower case.
+    #[prost(string, tag = "4")]
+    pub search: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListWebhookEventsResponse {
@@ -3469,6 +3503,28 @@ pub struct ListWebhookEventsResponse {
     /// Empty on the last page.
     #[prost(string, tag = "3")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// The receivers with failed events, or with an event that waits for a further attempt, whatever the filter.
+    #[prost(message, repeated, tag = "4")]
+    pub failing_receivers: ::prost::alloc::vec::Vec<FailingReceiver>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FailingReceiver {
+    /// As in WebhookEvent.
+    #[prost(string, tag = "1")]
+    pub receiver: ::prost::alloc::string::String,
+    /// Without its tokens. Empty if the receiver was deleted.
+    #[prost(string, tag = "2")]
+    pub url: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "3")]
+    pub pending_events: u32,
+    #[prost(uint32, tag = "4")]
+    pub failed_events: u32,
+    /// Why an attempt has failed.
+    #[prost(string, tag = "5")]
+    pub error: ::prost::alloc::string::String,
+    /// The time until the next attempt. Absent without pending events.
+    #[prost(uint32, optional, tag = "6")]
+    pub next_attempt_seconds: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ResendWebhookEventsRequest {
@@ -4075,6 +4131,9 @@ pub struct DrainRequest {
     /// Also moves the node's current calls and rooms to other nodes. Only for Drain.
     #[prost(bool, tag = "2")]
     pub hand_over: bool,
+    /// Makes the drain outlast restarts of the node, until Undrain. Only for Drain.
+    #[prost(bool, tag = "3")]
+    pub keep: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTrunkHealthRequest {
@@ -4187,7 +4246,7 @@ pub struct ClusterStatusResponse {
     /// "leader", "follower", "candidate", "learner" or "stopped".
     #[prost(string, tag = "3")]
     pub state: ::prost::alloc::string::String,
-    /// Absent if there is no leader.
+    /// Absent if there is no leader, or if this node knows of no majority that follows it.
     #[prost(uint64, optional, tag = "4")]
     pub leader_id: ::core::option::Option<u64>,
     #[prost(uint64, tag = "5")]
@@ -4232,6 +4291,9 @@ pub struct ClusterStatusResponse {
     /// The floating addresses of all members that have reported their state.
     #[prost(message, repeated, tag = "16")]
     pub floating_ips: ::prost::alloc::vec::Vec<FloatingIp>,
+    /// Whether the answering node has a drain that outlasts a restart.
+    #[prost(bool, tag = "17")]
+    pub is_drain_kept: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ClusterNode {
@@ -6055,6 +6117,31 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "GetHealth"));
             self.inner.unary(req, path, codec).await
         }
+        /// Ends the problems that report a past loss, at all nodes and for all projects. A further loss raises them again.
+        pub async fn acknowledge_losses(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AcknowledgeLossesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AcknowledgeLossesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/tandem.admin.v1.Admin/AcknowledgeLosses",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("tandem.admin.v1.Admin", "AcknowledgeLosses"));
+            self.inner.unary(req, path, codec).await
+        }
         /// Lists the problems of this node's set-up with their remedies, and its public ports.
         pub async fn diagnose(
             &mut self,
@@ -6479,8 +6566,8 @@ pub mod admin_client {
                 .insert(GrpcMethod::new("tandem.admin.v1.Admin", "RotateAuthority"));
             self.inner.unary(req, path, codec).await
         }
-        /// Makes a node refuse new calls and rooms until Undrain or a restart. Its current calls and rooms continue,
-        /// with hand_over at other nodes.
+        /// Makes a node refuse new calls and rooms until Undrain, or without keep a restart. Its current calls and rooms
+        /// continue, with hand_over at other nodes.
         pub async fn drain(
             &mut self,
             request: impl tonic::IntoRequest<super::DrainRequest>,

@@ -1,3 +1,235 @@
+impl serde::Serialize for AcknowledgeLossesRequest {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.AcknowledgeLossesRequest", len)?;
+        if true {
+            struct_ser.serialize_field("check", &self.check)?;
+        }
+        if true {
+            struct_ser.serialize_field("min_age_seconds", &self.min_age_seconds)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AcknowledgeLossesRequest {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "check",
+            "min_age_seconds",
+            "minAgeSeconds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Check,
+            MinAgeSeconds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "check" => Ok(GeneratedField::Check),
+                            "minAgeSeconds" | "min_age_seconds" => Ok(GeneratedField::MinAgeSeconds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AcknowledgeLossesRequest;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.AcknowledgeLossesRequest")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AcknowledgeLossesRequest, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut check__ = None;
+                let mut min_age_seconds__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Check => {
+                            if check__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("check"));
+                            }
+                            check__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::MinAgeSeconds => {
+                            if min_age_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("minAgeSeconds"));
+                            }
+                            min_age_seconds__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AcknowledgeLossesRequest {
+                    check: check__.unwrap_or_default(),
+                    min_age_seconds: min_age_seconds__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.AcknowledgeLossesRequest", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for AcknowledgeLossesResponse {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.AcknowledgeLossesResponse", len)?;
+        if true {
+            struct_ser.serialize_field("acknowledged", &self.acknowledged)?;
+        }
+        if true {
+            struct_ser.serialize_field("unreachable_nodes", &self.unreachable_nodes)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for AcknowledgeLossesResponse {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "acknowledged",
+            "unreachable_nodes",
+            "unreachableNodes",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Acknowledged,
+            UnreachableNodes,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "acknowledged" => Ok(GeneratedField::Acknowledged),
+                            "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = AcknowledgeLossesResponse;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.AcknowledgeLossesResponse")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<AcknowledgeLossesResponse, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut acknowledged__ = None;
+                let mut unreachable_nodes__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Acknowledged => {
+                            if acknowledged__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("acknowledged"));
+                            }
+                            acknowledged__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::UnreachableNodes => {
+                            if unreachable_nodes__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("unreachableNodes"));
+                            }
+                            unreachable_nodes__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(AcknowledgeLossesResponse {
+                    acknowledged: acknowledged__.unwrap_or_default(),
+                    unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.AcknowledgeLossesResponse", FIELDS, GeneratedVisitor)
+    }
+}
 impl serde::Serialize for AddStreamRequest {
     #[allow(deprecated)]
     fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
@@ -7653,6 +7885,9 @@ impl serde::Serialize for ClusterStatusResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ClusterStatusResponse", len)?;
         if true {
             struct_ser.serialize_field("cluster", &self.cluster)?;
@@ -7725,6 +7960,9 @@ impl serde::Serialize for ClusterStatusResponse {
         if true {
             struct_ser.serialize_field("floating_ips", &self.floating_ips)?;
         }
+        if true {
+            struct_ser.serialize_field("is_drain_kept", &self.is_drain_kept)?;
+        }
         struct_ser.end()
     }
 }
@@ -7765,6 +8003,8 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             "revisionLag",
             "floating_ips",
             "floatingIps",
+            "is_drain_kept",
+            "isDrainKept",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -7788,6 +8028,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
             Timing,
             RevisionLag,
             FloatingIps,
+            IsDrainKept,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -7829,6 +8070,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                             "timing" => Ok(GeneratedField::Timing),
                             "revisionLag" | "revision_lag" => Ok(GeneratedField::RevisionLag),
                             "floatingIps" | "floating_ips" => Ok(GeneratedField::FloatingIps),
+                            "isDrainKept" | "is_drain_kept" => Ok(GeneratedField::IsDrainKept),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -7867,6 +8109,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                 let mut timing__ = None;
                 let mut revision_lag__ = None;
                 let mut floating_ips__ = None;
+                let mut is_drain_kept__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Cluster => {
@@ -7999,6 +8242,12 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                             }
                             floating_ips__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::IsDrainKept => {
+                            if is_drain_kept__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("isDrainKept"));
+                            }
+                            is_drain_kept__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -8024,6 +8273,7 @@ impl<'de> serde::Deserialize<'de> for ClusterStatusResponse {
                     timing: timing__.unwrap_or_default(),
                     revision_lag: revision_lag__.unwrap_or_default(),
                     floating_ips: floating_ips__.unwrap_or_default(),
+                    is_drain_kept: is_drain_kept__.unwrap_or_default(),
                 })
             }
         }
@@ -11429,6 +11679,9 @@ impl serde::Serialize for DrainRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.DrainRequest", len)?;
         if true {
             #[allow(clippy::needless_borrow)]
@@ -11437,6 +11690,9 @@ impl serde::Serialize for DrainRequest {
         }
         if true {
             struct_ser.serialize_field("hand_over", &self.hand_over)?;
+        }
+        if true {
+            struct_ser.serialize_field("keep", &self.keep)?;
         }
         struct_ser.end()
     }
@@ -11452,12 +11708,14 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
             "nodeId",
             "hand_over",
             "handOver",
+            "keep",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             NodeId,
             HandOver,
+            Keep,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -11482,6 +11740,7 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
                         match value {
                             "nodeId" | "node_id" => Ok(GeneratedField::NodeId),
                             "handOver" | "hand_over" => Ok(GeneratedField::HandOver),
+                            "keep" => Ok(GeneratedField::Keep),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -11503,6 +11762,7 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
             {
                 let mut node_id__ = None;
                 let mut hand_over__ = None;
+                let mut keep__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::NodeId => {
@@ -11519,6 +11779,12 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
                             }
                             hand_over__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Keep => {
+                            if keep__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("keep"));
+                            }
+                            keep__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -11527,6 +11793,7 @@ impl<'de> serde::Deserialize<'de> for DrainRequest {
                 Ok(DrainRequest {
                     node_id: node_id__.unwrap_or_default(),
                     hand_over: hand_over__.unwrap_or_default(),
+                    keep: keep__.unwrap_or_default(),
                 })
             }
         }
@@ -14155,6 +14422,195 @@ impl<'de> serde::Deserialize<'de> for FailedPredicate {
             }
         }
         deserializer.deserialize_struct("tandem.admin.v1.FailedPredicate", FIELDS, GeneratedVisitor)
+    }
+}
+impl serde::Serialize for FailingReceiver {
+    #[allow(deprecated)]
+    fn serialize<S>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error>
+    where
+        S: serde::Serializer,
+    {
+        use serde::ser::SerializeStruct;
+        let mut len = 0;
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        if true {
+            len += 1;
+        }
+        let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.FailingReceiver", len)?;
+        if true {
+            struct_ser.serialize_field("receiver", &self.receiver)?;
+        }
+        if true {
+            struct_ser.serialize_field("url", &self.url)?;
+        }
+        if true {
+            struct_ser.serialize_field("pending_events", &self.pending_events)?;
+        }
+        if true {
+            struct_ser.serialize_field("failed_events", &self.failed_events)?;
+        }
+        if true {
+            struct_ser.serialize_field("error", &self.error)?;
+        }
+        if let Some(v) = self.next_attempt_seconds.as_ref() {
+            struct_ser.serialize_field("next_attempt_seconds", v)?;
+        }
+        struct_ser.end()
+    }
+}
+impl<'de> serde::Deserialize<'de> for FailingReceiver {
+    #[allow(deprecated)]
+    fn deserialize<D>(deserializer: D) -> std::result::Result<Self, D::Error>
+    where
+        D: serde::Deserializer<'de>,
+    {
+        const FIELDS: &[&str] = &[
+            "receiver",
+            "url",
+            "pending_events",
+            "pendingEvents",
+            "failed_events",
+            "failedEvents",
+            "error",
+            "next_attempt_seconds",
+            "nextAttemptSeconds",
+        ];
+
+        #[allow(clippy::enum_variant_names)]
+        enum GeneratedField {
+            Receiver,
+            Url,
+            PendingEvents,
+            FailedEvents,
+            Error,
+            NextAttemptSeconds,
+            __SkipField__,
+        }
+        impl<'de> serde::Deserialize<'de> for GeneratedField {
+            fn deserialize<D>(deserializer: D) -> std::result::Result<GeneratedField, D::Error>
+            where
+                D: serde::Deserializer<'de>,
+            {
+                struct GeneratedVisitor;
+
+                impl serde::de::Visitor<'_> for GeneratedVisitor {
+                    type Value = GeneratedField;
+
+                    fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                        write!(formatter, "expected one of: {:?}", &FIELDS)
+                    }
+
+                    #[allow(unused_variables)]
+                    fn visit_str<E>(self, value: &str) -> std::result::Result<GeneratedField, E>
+                    where
+                        E: serde::de::Error,
+                    {
+                        match value {
+                            "receiver" => Ok(GeneratedField::Receiver),
+                            "url" => Ok(GeneratedField::Url),
+                            "pendingEvents" | "pending_events" => Ok(GeneratedField::PendingEvents),
+                            "failedEvents" | "failed_events" => Ok(GeneratedField::FailedEvents),
+                            "error" => Ok(GeneratedField::Error),
+                            "nextAttemptSeconds" | "next_attempt_seconds" => Ok(GeneratedField::NextAttemptSeconds),
+                            _ => Ok(GeneratedField::__SkipField__),
+                        }
+                    }
+                }
+                deserializer.deserialize_identifier(GeneratedVisitor)
+            }
+        }
+        struct GeneratedVisitor;
+        impl<'de> serde::de::Visitor<'de> for GeneratedVisitor {
+            type Value = FailingReceiver;
+
+            fn expecting(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                formatter.write_str("struct tandem.admin.v1.FailingReceiver")
+            }
+
+            fn visit_map<V>(self, mut map_: V) -> std::result::Result<FailingReceiver, V::Error>
+                where
+                    V: serde::de::MapAccess<'de>,
+            {
+                let mut receiver__ = None;
+                let mut url__ = None;
+                let mut pending_events__ = None;
+                let mut failed_events__ = None;
+                let mut error__ = None;
+                let mut next_attempt_seconds__ = None;
+                while let Some(k) = map_.next_key()? {
+                    match k {
+                        GeneratedField::Receiver => {
+                            if receiver__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("receiver"));
+                            }
+                            receiver__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::Url => {
+                            if url__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("url"));
+                            }
+                            url__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::PendingEvents => {
+                            if pending_events__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("pendingEvents"));
+                            }
+                            pending_events__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::FailedEvents => {
+                            if failed_events__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failedEvents"));
+                            }
+                            failed_events__ = 
+                                Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
+                            ;
+                        }
+                        GeneratedField::Error => {
+                            if error__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("error"));
+                            }
+                            error__ = Some(map_.next_value()?);
+                        }
+                        GeneratedField::NextAttemptSeconds => {
+                            if next_attempt_seconds__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("nextAttemptSeconds"));
+                            }
+                            next_attempt_seconds__ = 
+                                map_.next_value::<::std::option::Option<::pbjson::private::NumberDeserialize<_>>>()?.map(|x| x.0)
+                            ;
+                        }
+                        GeneratedField::__SkipField__ => {
+                            let _ = map_.next_value::<serde::de::IgnoredAny>()?;
+                        }
+                    }
+                }
+                Ok(FailingReceiver {
+                    receiver: receiver__.unwrap_or_default(),
+                    url: url__.unwrap_or_default(),
+                    pending_events: pending_events__.unwrap_or_default(),
+                    failed_events: failed_events__.unwrap_or_default(),
+                    error: error__.unwrap_or_default(),
+                    next_attempt_seconds: next_attempt_seconds__,
+                })
+            }
+        }
+        deserializer.deserialize_struct("tandem.admin.v1.FailingReceiver", FIELDS, GeneratedVisitor)
     }
 }
 impl serde::Serialize for FieldChange {
@@ -18056,6 +18512,9 @@ impl serde::Serialize for HealthProblem {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.HealthProblem", len)?;
         if true {
             struct_ser.serialize_field("check", &self.check)?;
@@ -18086,6 +18545,9 @@ impl serde::Serialize for HealthProblem {
         if true {
             struct_ser.serialize_field("age_seconds", &self.age_seconds)?;
         }
+        if true {
+            struct_ser.serialize_field("can_acknowledge", &self.can_acknowledge)?;
+        }
         struct_ser.end()
     }
 }
@@ -18107,6 +18569,8 @@ impl<'de> serde::Deserialize<'de> for HealthProblem {
             "count",
             "age_seconds",
             "ageSeconds",
+            "can_acknowledge",
+            "canAcknowledge",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -18120,6 +18584,7 @@ impl<'de> serde::Deserialize<'de> for HealthProblem {
             NodeIds,
             Count,
             AgeSeconds,
+            CanAcknowledge,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -18151,6 +18616,7 @@ impl<'de> serde::Deserialize<'de> for HealthProblem {
                             "nodeIds" | "node_ids" => Ok(GeneratedField::NodeIds),
                             "count" => Ok(GeneratedField::Count),
                             "ageSeconds" | "age_seconds" => Ok(GeneratedField::AgeSeconds),
+                            "canAcknowledge" | "can_acknowledge" => Ok(GeneratedField::CanAcknowledge),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -18179,6 +18645,7 @@ impl<'de> serde::Deserialize<'de> for HealthProblem {
                 let mut node_ids__ = None;
                 let mut count__ = None;
                 let mut age_seconds__ = None;
+                let mut can_acknowledge__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Check => {
@@ -18242,6 +18709,12 @@ impl<'de> serde::Deserialize<'de> for HealthProblem {
                                 Some(map_.next_value::<::pbjson::private::NumberDeserialize<_>>()?.0)
                             ;
                         }
+                        GeneratedField::CanAcknowledge => {
+                            if can_acknowledge__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("canAcknowledge"));
+                            }
+                            can_acknowledge__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -18257,6 +18730,7 @@ impl<'de> serde::Deserialize<'de> for HealthProblem {
                     node_ids: node_ids__.unwrap_or_default(),
                     count: count__.unwrap_or_default(),
                     age_seconds: age_seconds__.unwrap_or_default(),
+                    can_acknowledge: can_acknowledge__.unwrap_or_default(),
                 })
             }
         }
@@ -20408,6 +20882,9 @@ impl serde::Serialize for ListCallsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListCallsRequest", len)?;
         if true {
             struct_ser.serialize_field("which", &self.which)?;
@@ -20464,6 +20941,9 @@ impl serde::Serialize for ListCallsRequest {
         if true {
             struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
+        if true {
+            struct_ser.serialize_field("with_recordings", &self.with_recordings)?;
+        }
         struct_ser.end()
     }
 }
@@ -20503,6 +20983,8 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
             "agentName",
             "all_projects",
             "allProjects",
+            "with_recordings",
+            "withRecordings",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -20526,6 +21008,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
             MaxMos,
             AgentName,
             AllProjects,
+            WithRecordings,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -20567,6 +21050,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                             "maxMos" | "max_mos" => Ok(GeneratedField::MaxMos),
                             "agentName" | "agent_name" => Ok(GeneratedField::AgentName),
                             "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
+                            "withRecordings" | "with_recordings" => Ok(GeneratedField::WithRecordings),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -20605,6 +21089,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                 let mut max_mos__ = None;
                 let mut agent_name__ = None;
                 let mut all_projects__ = None;
+                let mut with_recordings__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Which => {
@@ -20729,6 +21214,12 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                             }
                             all_projects__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::WithRecordings => {
+                            if with_recordings__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("withRecordings"));
+                            }
+                            with_recordings__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -20754,6 +21245,7 @@ impl<'de> serde::Deserialize<'de> for ListCallsRequest {
                     max_mos: max_mos__,
                     agent_name: agent_name__.unwrap_or_default(),
                     all_projects: all_projects__.unwrap_or_default(),
+                    with_recordings: with_recordings__.unwrap_or_default(),
                 })
             }
         }
@@ -22904,12 +23396,18 @@ impl serde::Serialize for ListProjectsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListProjectsRequest", len)?;
         if true {
             struct_ser.serialize_field("limit", &self.limit)?;
         }
         if true {
             struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("search", &self.search)?;
         }
         struct_ser.end()
     }
@@ -22924,12 +23422,14 @@ impl<'de> serde::Deserialize<'de> for ListProjectsRequest {
             "limit",
             "page_token",
             "pageToken",
+            "search",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Limit,
             PageToken,
+            Search,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -22954,6 +23454,7 @@ impl<'de> serde::Deserialize<'de> for ListProjectsRequest {
                         match value {
                             "limit" => Ok(GeneratedField::Limit),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "search" => Ok(GeneratedField::Search),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -22975,6 +23476,7 @@ impl<'de> serde::Deserialize<'de> for ListProjectsRequest {
             {
                 let mut limit__ = None;
                 let mut page_token__ = None;
+                let mut search__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Limit => {
@@ -22991,6 +23493,12 @@ impl<'de> serde::Deserialize<'de> for ListProjectsRequest {
                             }
                             page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Search => {
+                            if search__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("search"));
+                            }
+                            search__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -22999,6 +23507,7 @@ impl<'de> serde::Deserialize<'de> for ListProjectsRequest {
                 Ok(ListProjectsRequest {
                     limit: limit__.unwrap_or_default(),
                     page_token: page_token__.unwrap_or_default(),
+                    search: search__.unwrap_or_default(),
                 })
             }
         }
@@ -24761,12 +25270,18 @@ impl serde::Serialize for ListUsageRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListUsageRequest", len)?;
         if true {
             struct_ser.serialize_field("limit", &self.limit)?;
         }
         if true {
             struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("all_projects", &self.all_projects)?;
         }
         struct_ser.end()
     }
@@ -24781,12 +25296,15 @@ impl<'de> serde::Deserialize<'de> for ListUsageRequest {
             "limit",
             "page_token",
             "pageToken",
+            "all_projects",
+            "allProjects",
         ];
 
         #[allow(clippy::enum_variant_names)]
         enum GeneratedField {
             Limit,
             PageToken,
+            AllProjects,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -24811,6 +25329,7 @@ impl<'de> serde::Deserialize<'de> for ListUsageRequest {
                         match value {
                             "limit" => Ok(GeneratedField::Limit),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "allProjects" | "all_projects" => Ok(GeneratedField::AllProjects),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -24832,6 +25351,7 @@ impl<'de> serde::Deserialize<'de> for ListUsageRequest {
             {
                 let mut limit__ = None;
                 let mut page_token__ = None;
+                let mut all_projects__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Limit => {
@@ -24848,6 +25368,12 @@ impl<'de> serde::Deserialize<'de> for ListUsageRequest {
                             }
                             page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::AllProjects => {
+                            if all_projects__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("allProjects"));
+                            }
+                            all_projects__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -24856,6 +25382,7 @@ impl<'de> serde::Deserialize<'de> for ListUsageRequest {
                 Ok(ListUsageRequest {
                     limit: limit__.unwrap_or_default(),
                     page_token: page_token__.unwrap_or_default(),
+                    all_projects: all_projects__.unwrap_or_default(),
                 })
             }
         }
@@ -25012,6 +25539,9 @@ impl serde::Serialize for ListWebhookEventsRequest {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListWebhookEventsRequest", len)?;
         struct_ser.serialize_field("filter", &self.filter)?;
         if true {
@@ -25019,6 +25549,9 @@ impl serde::Serialize for ListWebhookEventsRequest {
         }
         if true {
             struct_ser.serialize_field("page_token", &self.page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("search", &self.search)?;
         }
         struct_ser.end()
     }
@@ -25034,6 +25567,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsRequest {
             "limit",
             "page_token",
             "pageToken",
+            "search",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -25041,6 +25575,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsRequest {
             Filter,
             Limit,
             PageToken,
+            Search,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -25066,6 +25601,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsRequest {
                             "filter" => Ok(GeneratedField::Filter),
                             "limit" => Ok(GeneratedField::Limit),
                             "pageToken" | "page_token" => Ok(GeneratedField::PageToken),
+                            "search" => Ok(GeneratedField::Search),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -25088,6 +25624,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsRequest {
                 let mut filter__ = None;
                 let mut limit__ = None;
                 let mut page_token__ = None;
+                let mut search__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Filter => {
@@ -25110,6 +25647,12 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsRequest {
                             }
                             page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::Search => {
+                            if search__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("search"));
+                            }
+                            search__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -25119,6 +25662,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsRequest {
                     filter: filter__,
                     limit: limit__.unwrap_or_default(),
                     page_token: page_token__.unwrap_or_default(),
+                    search: search__.unwrap_or_default(),
                 })
             }
         }
@@ -25142,6 +25686,9 @@ impl serde::Serialize for ListWebhookEventsResponse {
         if true {
             len += 1;
         }
+        if true {
+            len += 1;
+        }
         let mut struct_ser = serializer.serialize_struct("tandem.admin.v1.ListWebhookEventsResponse", len)?;
         if true {
             struct_ser.serialize_field("events", &self.events)?;
@@ -25151,6 +25698,9 @@ impl serde::Serialize for ListWebhookEventsResponse {
         }
         if true {
             struct_ser.serialize_field("next_page_token", &self.next_page_token)?;
+        }
+        if true {
+            struct_ser.serialize_field("failing_receivers", &self.failing_receivers)?;
         }
         struct_ser.end()
     }
@@ -25167,6 +25717,8 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsResponse {
             "unreachableNodes",
             "next_page_token",
             "nextPageToken",
+            "failing_receivers",
+            "failingReceivers",
         ];
 
         #[allow(clippy::enum_variant_names)]
@@ -25174,6 +25726,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsResponse {
             Events,
             UnreachableNodes,
             NextPageToken,
+            FailingReceivers,
             __SkipField__,
         }
         impl<'de> serde::Deserialize<'de> for GeneratedField {
@@ -25199,6 +25752,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsResponse {
                             "events" => Ok(GeneratedField::Events),
                             "unreachableNodes" | "unreachable_nodes" => Ok(GeneratedField::UnreachableNodes),
                             "nextPageToken" | "next_page_token" => Ok(GeneratedField::NextPageToken),
+                            "failingReceivers" | "failing_receivers" => Ok(GeneratedField::FailingReceivers),
                             _ => Ok(GeneratedField::__SkipField__),
                         }
                     }
@@ -25221,6 +25775,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsResponse {
                 let mut events__ = None;
                 let mut unreachable_nodes__ = None;
                 let mut next_page_token__ = None;
+                let mut failing_receivers__ = None;
                 while let Some(k) = map_.next_key()? {
                     match k {
                         GeneratedField::Events => {
@@ -25243,6 +25798,12 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsResponse {
                             }
                             next_page_token__ = Some(map_.next_value()?);
                         }
+                        GeneratedField::FailingReceivers => {
+                            if failing_receivers__.is_some() {
+                                return Err(serde::de::Error::duplicate_field("failingReceivers"));
+                            }
+                            failing_receivers__ = Some(map_.next_value()?);
+                        }
                         GeneratedField::__SkipField__ => {
                             let _ = map_.next_value::<serde::de::IgnoredAny>()?;
                         }
@@ -25252,6 +25813,7 @@ impl<'de> serde::Deserialize<'de> for ListWebhookEventsResponse {
                     events: events__.unwrap_or_default(),
                     unreachable_nodes: unreachable_nodes__.unwrap_or_default(),
                     next_page_token: next_page_token__.unwrap_or_default(),
+                    failing_receivers: failing_receivers__.unwrap_or_default(),
                 })
             }
         }

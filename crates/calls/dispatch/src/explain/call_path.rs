@@ -1,5 +1,6 @@
 //! The sentences of an explanation that follow a call from the rule that matches it to its destination.
 
+use tandem_model::list_entry::is_withheld;
 use tandem_model::{
     DispatchRule, HoursPolicy, ReasonCode, RuleExit, RuleHop, Timestamp, attribute,
 };
@@ -8,11 +9,18 @@ use super::search::Search;
 use super::{account, label, list, policies, quoted};
 use crate::call_path::Stop;
 use crate::links::written;
-use crate::split::is_withheld;
 use crate::{CallPath, CallTime, RuleLinks};
 
 /// The `cause` of a call that a rule has taken. `admitted` is its first clause, which names the trunk.
 pub(super) fn cause(search: &Search<'_>, path: &CallPath, admitted: &str) -> String {
+    let wrong_keys = path.wrong_keys().iter().filter_map(|(index, key)| {
+        let rule = name(path.rule(*index)?);
+        Some(format!(" The menu of rule {rule} has no key {key}."))
+    });
+    steps(search, path, admitted) + &String::from_iter(wrong_keys)
+}
+
+fn steps(search: &Search<'_>, path: &CallPath, admitted: &str) -> String {
     let first = path.rule(0).map(name).unwrap_or_default();
     let reason = search.routed.reason();
     if reason == Some(ReasonCode::OpenRelay) {

@@ -3,6 +3,7 @@
 use tandem_model::{
     DispatchRule, Fallback, MenuPolicy, MenuPrompt, Region, RoutingPolicy, StreamSpec, VoicePolicy,
 };
+use tandem_twiml::Verb;
 
 use super::quoted;
 
@@ -91,8 +92,13 @@ fn menu(policy: &MenuPolicy) -> String {
 
 fn voice(policy: &VoicePolicy) -> Option<String> {
     if let Some(twiml) = &policy.twiml {
-        let skipped = tandem_twiml::parse(twiml, None).unwrap_or_default().skipped;
-        let skipped = Vec::from_iter(skipped.iter().map(ToString::to_string)).join(", ");
+        let document = tandem_twiml::parse(twiml, None).unwrap_or_default();
+        let skipped = Vec::from_iter(document.skipped.iter().map(ToString::to_string)).join(", ");
+        if skipped.is_empty() && matches!(&*document.verbs, [Verb::Play(_), Verb::Record(_)]) {
+            return Some(
+                " The caller reaches voicemail: a greeting, and then a recording.".to_owned(),
+            );
+        }
         let exception = Some(format!(", but skips {skipped}")).filter(|_| !skipped.is_empty());
         return Some(format!(
             " The call follows the TwiML of the rule{}.",

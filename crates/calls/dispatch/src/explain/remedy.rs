@@ -115,7 +115,8 @@ fn rule_steps(search: &Search<'_>) -> Vec<String> {
         Verdict::Refuse(_) => {
             let trunk = search.values.trunk;
             let stored = trunk.filter(|id| **id != new_trunk_id());
-            let works = |routed: &Routed| routed.rule().is_some();
+            // A rule that takes the call only to reject it is no remedy.
+            let works = |routed: &Routed| routed.rule().is_some() && routed.reason().is_none();
             // A step cannot name a trunk that has no id yet.
             let trial = (stored == trunk).then(|| try_nearest(search, &search.rules, works));
             match (trial.flatten(), stored) {

@@ -192,6 +192,36 @@ fn wrong_key_leads_to_otherwise() {
 }
 
 #[test]
+fn cause_names_a_missing_key_and_voicemail() {
+    let mailbox = "<Response><Say>Hello</Say><Record/></Response>";
+    let menu = [("menu.prompt", "Press 1."), ("menu.key.1", "rule:box")];
+    let routing = routing([
+        rule("main", &menu),
+        rule("box", &[("voice.twiml", mailbox)]),
+    ]);
+    let cause = cause(&routing, &dial(&routing, OPENING, "71"));
+    for expected in ["(main) has no key 7.", "reaches voicemail"] {
+        assert!(cause.contains(expected), "{expected}: {cause}");
+    }
+}
+
+#[test]
+fn remedy_skips_a_rule_that_rejects() {
+    let remedy = |attributes| {
+        let routing = routing([rule("main", attributes)]);
+        let other = Attempt {
+            called: "+4930101",
+            ..call()
+        };
+        let routed = routing.route(&other, &CallPathInput::default(), |_| true);
+        routing.explain(&other, &routed).remedy
+    };
+    assert!(remedy(&[]).contains("SDR_main"));
+    let remedy = remedy(&[("route.refuse", "486")]);
+    assert!(remedy.starts_with("Create a dispatch rule"), "{remedy}");
+}
+
+#[test]
 fn loop_through_a_menu_is_bounded() {
     let routing = company("");
     let keys = "*".repeat(RuleExit::MAX_PER_CALL);

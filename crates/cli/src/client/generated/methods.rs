@@ -111,6 +111,7 @@ pub(crate) const ROLLBACK: Method<wire::admin::RollbackRequest, wire::admin::Rol
 pub(crate) const LIST_GUARDS: Method<wire::admin::ListGuardsRequest, wire::admin::ListGuardsResponse> = Method::new("tandem.admin.v1.Admin", "ListGuards");
 pub(crate) const COMPACT_HISTORY: Method<wire::admin::CompactHistoryRequest, wire::admin::CompactHistoryResponse> = Method::new("tandem.admin.v1.Admin", "CompactHistory");
 pub(crate) const GET_HEALTH: Method<wire::admin::GetHealthRequest, wire::admin::GetHealthResponse> = Method::new("tandem.admin.v1.Admin", "GetHealth");
+pub(crate) const ACKNOWLEDGE_LOSSES: Method<wire::admin::AcknowledgeLossesRequest, wire::admin::AcknowledgeLossesResponse> = Method::new("tandem.admin.v1.Admin", "AcknowledgeLosses");
 pub(crate) const DIAGNOSE: Method<wire::admin::DiagnoseRequest, wire::admin::DiagnoseResponse> = Method::new("tandem.admin.v1.Admin", "Diagnose");
 pub(crate) const CLUSTER_STATUS: Method<wire::admin::ClusterStatusRequest, wire::admin::ClusterStatusResponse> = Method::new("tandem.admin.v1.Admin", "ClusterStatus");
 pub(crate) const LIST_GATEWAYS: Method<wire::admin::ListGatewaysRequest, wire::admin::ListGatewaysResponse> = Method::new("tandem.admin.v1.Admin", "ListGateways");

@@ -101,6 +101,7 @@ pub(super) fn run(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> 
     };
     let bulk = ListCallsRequest {
         limit: args.page_size,
+        with_recordings: !args.follow && row_format.is_some_and(|format| format != RowFormat::Csv),
         ..request.clone()
     };
     if let Some(format) = row_format.filter(|_| !args.follow) {

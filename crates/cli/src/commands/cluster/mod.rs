@@ -131,6 +131,9 @@ pub struct DrainArgs {
     /// Also move the node's current calls and rooms to other nodes
     #[arg(long)]
     pub hand_over: bool,
+    /// Stay drained after a restart too, until `tandem cluster undrain`
+    #[arg(long)]
+    pub keep: bool,
     /// The node to drain.
     #[command(flatten)]
     pub node: NodeArgs,
@@ -299,6 +302,7 @@ fn drain(args: &DrainArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let node = &args.node;
     let request = DrainRequest {
         hand_over: args.hand_over,
+        keep: args.keep,
         ..drain_request(node)
     };
     let status = Client::new(&node.common.connection)?.call(&methods::DRAIN, &request)?;
@@ -326,7 +330,7 @@ fn drain_request(node: &NodeArgs) -> DrainRequest {
     DrainRequest {
         // The id 0 stands for the node that gets the request.
         node_id: node.id.unwrap_or(0),
-        hand_over: false,
+        ..DrainRequest::default()
     }
 }
 

@@ -55,9 +55,11 @@ fn checks(health: &GetHealthResponse, skew: SignedDuration) -> Vec<Check> {
 /// The text of a problem, with its nodes and how often it has occurred.
 fn describe(problem: &HealthProblem) -> String {
     let mut details = Vec::new();
-    if problem.count > 0 {
+    // A node renews a lasting state each second.
+    if problem.count > 0 || problem.age_seconds > 1 {
         let age = age::span(SignedDuration::from_secs(problem.age_seconds.into()));
         details.push(match problem.count {
+            0 => format!("until {age} ago"),
             1 => format!("once, {age} ago"),
             count => format!("{count} times, last {age} ago"),
         });

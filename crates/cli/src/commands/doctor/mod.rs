@@ -1,6 +1,7 @@
 //! `tandem status` shows the problems that a cluster knows of. `tandem doctor` also tries one node from this machine: its
 //! name, its ports, and a call.
 
+mod acknowledge;
 mod dns;
 mod health;
 mod phone;
@@ -15,6 +16,7 @@ use clap::Args;
 use http::Uri;
 use tandem_wire::admin::{DiagnoseRequest, DiagnoseResponse};
 
+pub(crate) use self::acknowledge::{AcknowledgeArgs, acknowledge};
 use self::ports::Target;
 use self::report::Check;
 use crate::client::methods;
@@ -84,7 +86,7 @@ fn check_metrics(url: &Uri) -> Check {
         .and_then(|stranger| stranger.download("/metrics", &mut std::io::sink()));
     let outcome = match read {
         Ok(()) => {
-            Err("everybody can read /metrics: set metrics.listen or metrics.token".to_owned())
+            Err("everybody can read /metrics: set metrics.token, or let your proxy send X-Forwarded-For".to_owned())
         }
         Err(_) => Ok("/metrics is not public".to_owned()),
     };

@@ -8,6 +8,7 @@ mod detector;
 mod far_voters;
 mod from_wire;
 mod heartbeat;
+mod kept_drain;
 mod leader_link;
 mod liveness;
 mod members;
@@ -20,8 +21,9 @@ mod to_wire;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use tandem_consensus::{LogHealth, Member, NodeId, SchemaLevel};
@@ -56,7 +58,7 @@ pub enum Admission {
     /// The node takes them.
     #[default]
     Open,
-    /// Closed until an operator opens it again, or the node restarts.
+    /// Closed until an operator opens it again, or the node restarts without [`Nodes::keep_drain`].
     Drained,
     /// Like [`Self::Drained`], and the node moves its calls and rooms to other nodes.
     HandingOver,
@@ -76,6 +78,7 @@ pub struct Nodes {
     disk: Mutex<Option<DiskUsage>>,
     is_ready: AtomicBool,
     admission: watch::Sender<Admission>,
+    drain_file: OnceLock<PathBuf>,
     members: Members,
     close_watches: CloseWatches,
 }
@@ -128,6 +131,7 @@ impl Nodes {
             disk: Mutex::default(),
             is_ready: AtomicBool::new(false),
             admission: watch::Sender::default(),
+            drain_file: OnceLock::new(),
             close_watches: CloseWatches::default(),
         }
     }

@@ -45,6 +45,26 @@ fn drained_node_keeps_calls_until_undrained() {
 }
 
 #[test]
+fn only_a_kept_drain_outlasts_a_restart() {
+    let mut cluster = Cluster::start();
+    let answer_after_restart = |cluster: &mut Cluster| {
+        cluster.kill(2);
+        cluster.restart(2);
+        until("the node has started", || {
+            let state = cluster.status(2)?["members"][2]["load"]["state"].clone();
+            (state == "ready" || state == "draining").then_some(state)
+        })
+    };
+    cluster.tandem(0, &["cluster", "drain", "3"]);
+    assert_eq!(answer_after_restart(&mut cluster), "ready");
+    cluster.tandem(2, &["cluster", "drain", "--keep"]);
+    cluster.tandem(2, &["cluster", "drain", "--hand-over"]);
+    assert_eq!(answer_after_restart(&mut cluster), "draining");
+    cluster.tandem(2, &["cluster", "undrain"]);
+    assert_eq!(answer_after_restart(&mut cluster), "ready");
+}
+
+#[test]
 fn new_settings_wait_for_every_member() {
     const CREATE: &str = "/twirp/livekit.SIP/CreateSIPOutboundTrunk";
     let mut cluster = Cluster::start();

@@ -68,6 +68,7 @@ export interface AdminResponses {
   ListGuards: ListGuardsResponse;
   CompactHistory: CompactHistoryResponse;
   GetHealth: GetHealthResponse;
+  AcknowledgeLosses: AcknowledgeLossesResponse;
   Diagnose: DiagnoseResponse;
   ClusterStatus: ClusterStatusResponse;
   ListGateways: ListGatewaysResponse;
@@ -86,6 +87,11 @@ export interface AdminResponses {
   RotateAuthority: RotateAuthorityResponse;
   Drain: ClusterStatusResponse;
   Undrain: ClusterStatusResponse;
+}
+
+export interface AcknowledgeLossesResponse {
+  acknowledged: number;
+  unreachable_nodes: number;
 }
 
 export interface AgentDispatch {
@@ -425,6 +431,7 @@ export interface ClusterStatusResponse {
   timing: string;
   revision_lag: Int64;
   floating_ips: Array<FloatingIp>;
+  is_drain_kept: boolean;
   authority: string;
   authority_rotation: string;
   certificate_problem: string;
@@ -638,6 +645,15 @@ export interface FailedPredicate {
   remedy: string;
 }
 
+export interface FailingReceiver {
+  receiver: string;
+  url: string;
+  pending_events: number;
+  failed_events: number;
+  error: string;
+  next_attempt_seconds?: number;
+}
+
 export interface FieldChange {
   path: string;
   before: string;
@@ -794,6 +810,7 @@ export interface HealthProblem {
   node_ids: Array<Int64>;
   count: Int64;
   age_seconds: number;
+  can_acknowledge: boolean;
 }
 
 export interface HealthSubject {
@@ -1048,6 +1065,7 @@ export interface ListWebhookEventsResponse {
   events: Array<WebhookEvent>;
   unreachable_nodes: number;
   next_page_token: string;
+  failing_receivers: Array<FailingReceiver>;
 }
 
 export interface Media {

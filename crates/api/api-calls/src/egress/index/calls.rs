@@ -13,12 +13,14 @@ use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code};
 use tandem_call_log::CallRecord;
 use tandem_model::{CallId, ProjectId};
+use tandem_wire::admin::Call;
 use tandem_wire::internal::{FindRecordingsRequest, RecordedCall};
 use tandem_wire::livekit::DeleteEgressRequest;
 
 use super::found::{Entry, Owner};
-use super::selection::has_voice;
+use super::selection::{has_call, has_voice};
 use super::{Found, SEARCH_TIMEOUT, recorded_call};
+use crate::call_to_wire::time;
 use crate::call_view::CallView;
 use crate::egress::EgressService;
 
@@ -64,6 +66,30 @@ impl CallRecordings {
             .available_ids()
     }
 
+    /// Fills the `recording_ids` of listed calls, which may be of any project. Returns why some may be missing.
+    pub(crate) async fn add_ids(&self, calls: &mut [Call]) -> BTreeSet<String> {
+        let mut problems = BTreeSet::new();
+        let mut in_rooms: Vec<_> = calls
+            .iter_mut()
+            .filter(|call| !call.room_name.is_empty())
+            .collect();
+        for calls in in_rooms.chunks_mut(MAX_CALLS) {
+            let wanted: Vec<_> = calls.iter().map(|call| listed_call(call)).collect();
+            let index = &self.egress.index;
+            let found = index.find(&request(&wanted), SEARCH_TIMEOUT).await;
+            for (call, wanted) in calls.iter_mut().zip(&wanted) {
+                let project = CallId::try_new(&call.call_id).ok().map(|id| id.project());
+                call.recording_ids = (found.entries.iter().rev())
+                    .filter(|entry| Some(entry.recording.project()) == project)
+                    .filter(|entry| entry.is_available() && has_call(&entry.recording, wanted))
+                    .map(|entry| entry.recording.id.into())
+                    .collect();
+            }
+            problems.extend(found.problems);
+        }
+        problems
+    }
+
     /// [`Self::ids`] for a call of any node. Without its `record`, which may have expired, the recordings of its whole room
     /// are not found.
     pub async fn ids_of_call(
@@ -72,16 +98,10 @@ impl CallRecordings {
         id: &CallId,
         record: Option<&CallView>,
     ) -> Vec<String> {
-        let mut call = RecordedCall {
+        let call = RecordedCall {
             id: id.to_string(),
-            ..RecordedCall::default()
+            ..record.map(|view| listed_call(view)).unwrap_or_default()
         };
-        if let Some(record) = record {
-            call.room.clone_from(&record.room_name);
-            call.identity.clone_from(&record.participant_identity);
-            call.started_unix_nanos = record.times().started.unix_nanos;
-            call.ended_unix_nanos = record.times().ended.map(|ended| ended.unix_nanos);
-        }
         let found = self.find(&request(&[call]), LOOKUP_TIMEOUT).await;
         context
             .missing_nodes
@@ -190,6 +210,16 @@ impl CallRecordings {
             Err(_) if context.missing_nodes.count() > 0 => Err(unanswered(entry)),
             Ok(_) | Err(_) => Ok(context.missing_nodes.count()),
         }
+    }
+}
+
+fn listed_call(call: &Call) -> RecordedCall {
+    RecordedCall {
+        id: call.call_id.clone(),
+        room: call.room_name.clone(),
+        identity: call.participant_identity.clone(),
+        started_unix_nanos: time(call.start_time.unwrap_or_default()).unix_nanos,
+        ended_unix_nanos: call.end_time.map(|end| time(end).unix_nanos),
     }
 }
 

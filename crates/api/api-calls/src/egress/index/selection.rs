@@ -74,7 +74,7 @@ pub(super) fn has_voice(recording: &Recording, request: &FindRecordingsRequest) 
 }
 
 /// Whether the recording is of this call, or of its participant or its whole room during the call.
-fn has_call(recording: &Recording, call: &RecordedCall) -> bool {
+pub(super) fn has_call(recording: &Recording, call: &RecordedCall) -> bool {
     let labels = &recording.labels;
     // One call records a conference for all.
     let is_conference = recording.room.starts_with(CONFERENCE_ROOM_PREFIX);

@@ -176,7 +176,7 @@ fn start(mut order: CallOrder, prepared: Prepared, cx: &mut CallContext<'_>) {
 fn admit(request: &OutboundRequest, cx: &CallContext<'_>) -> Result<Residency, NotTaken> {
     // The `Gateways` reasons let the requester try another gateway, which is safe until the INVITE is sent.
     if cx.is_draining {
-        let text = "the gateway is shutting down";
+        let text = "the gateway is drained or stopping";
         return Err(NotTaken::new(ReasonCode::GatewaysDraining, text));
     }
     if cx.overload().is_some() && !request.is_emergency {
