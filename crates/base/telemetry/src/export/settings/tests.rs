@@ -95,7 +95,7 @@ fn errors_name_variable_and_remedy() {
         ),
         (
             "*ENDPOINT=https://a *CERTIFICATE=/dev/null",
-            "*CERTIFICATE is \"/dev/null\": name a",
+            "*CERTIFICATE is \"/dev/null\": the file has no certificate: name a",
         ),
         (
             "*ENDPOINT=https://a *CLIENT_KEY=key",
