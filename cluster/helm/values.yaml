@@ -74,6 +74,7 @@ serviceMonitor:
   # The labels by which your Prometheus selects ServiceMonitors.
   labels: {}
   # Fields of the endpoint, such as `authorization` if you set config.metrics.token.
+  # If your pods have public addresses, as is usual with IPv6, list their networks in config.metrics.allowed_networks.
   endpoint: {interval: 15s}
 
 # The IPv4 address that nodes listen on; "$POD_IP" stands for that of the host. Nodes use the host's network, because RTP

@@ -31,7 +31,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use sd_notify::NotifyState;
 use tandem_api::{Backends, Listeners, Options, Running};
-use tandem_gateway::{Callbacks, DestinationGuard, Recordings, Services};
+use tandem_gateway::{Callbacks, DestinationGuard, FinalCallbacks, Recordings, Services};
 use tandem_health::Check;
 use tandem_membership::enrolment::JoinError;
 use tandem_node::certificates::{Reloader, reload};
@@ -205,7 +205,7 @@ impl Node {
         )
         .await?;
         let capture = SipCapture::start(&config.capture, &periodic_tasks).context("the capture")?;
-        let http = || config.webhooks.http_client().context("webhooks.ca");
+        let http = || config.webhooks.http_client();
         let keys = config.webhooks.signing_keys(&config.api);
         let keys = keys.with_store(state.plane().stored_keys());
         let call_tasks = TaskGroup::current();
@@ -301,6 +301,12 @@ impl Node {
             replication: Arc::clone(&state.replication),
             rooms: rooms.here().clone(),
             media: media.handle().clone(),
+            final_callbacks: FinalCallbacks::start(
+                outputs.notifier.webhooks().clone(),
+                callbacks.clone(),
+                state.plane().clone(),
+                capture.handle().clone(),
+            ),
             callbacks,
             streams,
             prompts,

@@ -3,12 +3,15 @@
 //! The certificate and its key are one file, which the node's TLS servers read like any other. Until the first order has
 //! succeeded, it holds an expired placeholder. Read [`Acme::start`] and `renewal.rs` first.
 
+mod advice;
+mod attempts;
 mod challenges;
 mod config;
 mod order;
 mod renewal;
 mod sharing;
 mod store;
+mod transport;
 
 use std::sync::Arc;
 
@@ -24,7 +27,6 @@ use tokio::sync::watch;
 
 use challenges::Challenges;
 pub use config::AcmeConfig;
-use order::Orderer;
 use renewal::{Renewal, Status};
 use sharing::Sharing;
 pub use sharing::SharingService;
@@ -61,12 +63,7 @@ impl Acme {
 
         let sharing = Arc::new(Sharing::new(config.clone(), plane, challenges));
         let service = SharingService::new(&sharing);
-        let renewal = Renewal::new(
-            config.store.clone(),
-            tls,
-            sharing,
-            Orderer::new(config, http),
-        );
+        let renewal = Renewal::new(config, http, tls, sharing);
         let (report, status) = watch::channel(Status::Pending);
         tasks.spawn("renewal of the public certificate", renewal.run(report));
         Ok(Self { service, status })

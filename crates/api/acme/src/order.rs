@@ -1,29 +1,18 @@
 //! Orders a certificate from the CA (RFC 8555 §7.4).
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Result, anyhow};
-use bytes::Bytes;
-use futures::future::BoxFuture;
-use http::header::USER_AGENT;
-use http::{HeaderValue, Request};
-use http_body_util::{BodyExt as _, Full};
+use anyhow::anyhow;
 use instant_acme::{
-    Account, AuthorizationStatus, BodyWrapper, BytesResponse, ChallengeType, Error, Identifier,
+    Account, AuthorizationStatus, CertificateIdentifier, ChallengeType, Error, Identifier,
     NewAccount, NewOrder, Order, OrderStatus, Problem, RetryPolicy,
 };
-use tandem_http_client::HttpClient;
-use tokio::time::{Instant, timeout};
 
 use crate::config::AcmeConfig;
 use crate::sharing::Sharing;
 use crate::store::Certificate;
+use crate::transport::Transport;
 
-/// The time limit of each request to the CA.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
-/// The longest response, in bytes. A chain has about 4 kB.
-const MAX_RESPONSE_LEN: usize = 256 << 10;
 /// How long the CA may take to validate the domain, and again to issue the certificate.
 const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(90));
 
@@ -31,57 +20,73 @@ const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(90))
 pub(crate) struct Orderer {
     config: AcmeConfig,
     http: Transport,
-    /// The last certificate, and when it was issued.
-    last: Option<(Certificate, Instant)>,
+}
+
+/// Why an order has brought no certificate.
+pub(crate) struct OrderFailure {
+    /// Names the remedy.
+    pub(crate) error: anyhow::Error,
+    /// The pause that the CA has asked for, or zero. `None` if the CA was out of reach, so that none of its limits was used.
+    pub(crate) retry_after: Option<Duration>,
 }
 
 impl Orderer {
-    pub(crate) fn new(config: AcmeConfig, http: HttpClient) -> Self {
-        Self {
-            config,
-            http: Transport(Arc::new(http)),
-            last: None,
-        }
+    pub(crate) fn new(config: AcmeConfig, http: Transport) -> Self {
+        Self { config, http }
     }
 
-    /// Orders a certificate with a new key. The error names the remedy.
-    pub(crate) async fn order(&mut self, sharing: &Sharing) -> Result<Certificate> {
-        // Let's Encrypt issues five a week for a name. A full disk or a wrong clock must not use them up.
-        if let Some((last, issued_at)) = &self.last
-            && issued_at.elapsed() < last.lifetime() / 3
-        {
-            return Ok(last.clone());
-        }
-        let mut ordered = self.try_order(sharing).await;
+    /// Orders a certificate with a new key. Let's Encrypt exempts an order from its limits if it `replaces` one as advised.
+    pub(crate) async fn order(
+        &self,
+        sharing: &Sharing,
+        replaces: Option<&CertificateIdentifier<'static>>,
+    ) -> Result<Certificate, OrderFailure> {
+        let mut placed = self.place(replaces).await;
         // Staging and test CAs delete their accounts now and then.
-        if matches!(&ordered, Err(Error::Api(problem)) if kind(problem) == "accountDoesNotExist") {
-            self.config.store.forget_account()?;
-            ordered = self.try_order(sharing).await;
+        if matches!(&placed, Err(Error::Api(problem)) if kind(problem) == "accountDoesNotExist")
+            && self.config.store.forget_account().is_ok()
+        {
+            placed = self.place(replaces).await;
         }
-        let certificate = Certificate::parse(
-            ordered.map_err(|error| self.explain(&error))?,
-            &self.config.domain,
-        )?;
-        self.last = Some((certificate.clone(), Instant::now()));
-        Ok(certificate)
+        let order = placed.map_err(|error| {
+            let is_refusal =
+                matches!(&error, Error::Api(problem) if kind(problem) != "serverInternal");
+            self.failure(self.explain(&error), is_refusal)
+        })?;
+        complete(order, sharing)
+            .await
+            .map_err(|error| self.explain(&error))
+            .and_then(|pem| Certificate::parse(pem, &self.config.domain))
+            .map_err(|error| self.failure(error, true))
     }
 
-    async fn try_order(&self, sharing: &Sharing) -> Result<String, Error> {
-        let names = [Identifier::Dns(self.config.domain.clone())];
-        let mut order = self
-            .account()
-            .await?
-            .new_order(&NewOrder::new(&names))
-            .await?;
-        accept_challenges(&mut order, sharing).await?;
-        if order.poll_ready(&POLLING).await? != OrderStatus::Ready {
-            return Err(failed_challenge(&mut order)
-                .await
-                .map_or(Error::Str("the order is invalid"), Error::Api));
+    fn failure(&self, error: anyhow::Error, is_counted: bool) -> OrderFailure {
+        let asked = self.http.take_retry_after();
+        OrderFailure {
+            error,
+            retry_after: asked.or(is_counted.then_some(Duration::ZERO)),
         }
-        let key = order.finalize().await?;
-        let chain = order.poll_certificate(&POLLING).await?;
-        Ok(format!("{chain}\n{key}"))
+    }
+
+    async fn place(
+        &self,
+        replaces: Option<&CertificateIdentifier<'static>>,
+    ) -> Result<Order, Error> {
+        self.http.take_retry_after();
+        let names = [Identifier::Dns(self.config.domain.clone())];
+        let account = self.account().await?;
+        if let Some(former) = replaces {
+            let order = NewOrder::new(&names).replaces(former.clone());
+            match account.new_order(&order).await {
+                Err(Error::Api(problem)) if kind(&problem) == "rateLimited" => {
+                    return Err(Error::Api(problem));
+                }
+                // Another node's account may have ordered the former one, or an earlier order has claimed it (RFC 9773 §5).
+                Err(error) => tracing::debug!(%error, "the CA takes no order as a replacement"),
+                Ok(order) => return Ok(order),
+            }
+        }
+        account.new_order(&NewOrder::new(&names)).await
     }
 
     async fn account(&self) -> Result<Account, Error> {
@@ -133,6 +138,19 @@ impl Orderer {
     }
 }
 
+/// Returns the chain and its key in PEM.
+async fn complete(mut order: Order, sharing: &Sharing) -> Result<String, Error> {
+    accept_challenges(&mut order, sharing).await?;
+    if order.poll_ready(&POLLING).await? != OrderStatus::Ready {
+        return Err(failed_challenge(&mut order)
+            .await
+            .map_or(Error::Str("the order is invalid"), Error::Api));
+    }
+    let key = order.finalize().await?;
+    let chain = order.poll_certificate(&POLLING).await?;
+    Ok(format!("{chain}\n{key}"))
+}
+
 async fn accept_challenges(order: &mut Order, sharing: &Sharing) -> Result<(), Error> {
     let mut authorizations = order.authorizations();
     while let Some(mut authorization) = authorizations.next().await.transpose()? {
@@ -170,36 +188,4 @@ fn kind(problem: &Problem) -> &str {
         .as_deref()
         .and_then(|urn| urn.rsplit(':').next())
         .unwrap_or_default()
-}
-
-/// Sends the library's requests with the node's HTTP client.
-#[derive(Clone)]
-struct Transport(Arc<HttpClient>);
-
-impl Transport {
-    async fn send(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse> {
-        let (mut head, body) = request.into_parts();
-        // Required by RFC 8555 §6.1.
-        head.headers.insert(
-            USER_AGENT,
-            HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION"))),
-        );
-        let request = Request::from_parts(head, body.collect().await?.to_bytes());
-        let response = timeout(
-            REQUEST_TIMEOUT,
-            self.0.fetch_with_errors(request, MAX_RESPONSE_LEN),
-        )
-        .await??;
-        Ok(response.map(Full::new).into())
-    }
-}
-
-impl instant_acme::HttpClient for Transport {
-    fn request(
-        &self,
-        request: Request<BodyWrapper<Bytes>>,
-    ) -> BoxFuture<'static, Result<BytesResponse, Error>> {
-        let sending = self.clone().send(request);
-        Box::pin(async { sending.await.map_err(|error| Error::Other(error.into())) })
-    }
 }

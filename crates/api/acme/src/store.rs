@@ -5,6 +5,7 @@ use std::time::{Duration, SystemTime};
 use std::{fs, io};
 
 use anyhow::{Context as _, Result};
+use instant_acme::CertificateIdentifier;
 use rcgen::{CertificateParams, DnType, KeyPair};
 use rustls::client::verify_server_name;
 use rustls::crypto::ring;
@@ -12,6 +13,9 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use tandem_sip_io::Validity;
+use x509_parser::extensions::ParsedExtension;
+
+use crate::attempts::Attempts;
 
 /// The files of one domain at one CA. The process's umask keeps other users from reading them.
 #[derive(Clone, Debug)]
@@ -79,6 +83,22 @@ impl Store {
         fs::remove_file(self.account_file())
     }
 
+    /// None if the file is missing or damaged.
+    pub(crate) fn attempts(&self) -> Attempts {
+        fs::read(self.attempts_file())
+            .ok()
+            .and_then(|json| serde_json::from_slice(&json).ok())
+            .unwrap_or_default()
+    }
+
+    pub(crate) fn save_attempts(&self, attempts: &Attempts) -> Result<()> {
+        self.write(&self.attempts_file(), &serde_json::to_vec(attempts)?)
+    }
+
+    fn attempts_file(&self) -> PathBuf {
+        self.dir.join(format!("{}.attempts.json", self.domain))
+    }
+
     fn account_file(&self) -> PathBuf {
         self.dir.join("account.json")
     }
@@ -96,6 +116,7 @@ impl Store {
 pub(crate) struct Certificate {
     pem: String,
     validity: Validity,
+    id: Option<CertificateIdentifier<'static>>,
 }
 
 impl Certificate {
@@ -104,10 +125,16 @@ impl Certificate {
             CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<_, _>>()?;
         let leaf = chain.first().context("there is no certificate")?;
         let validity = Validity::of(leaf).context("the certificate is malformed")?;
+        let id = identifier(leaf);
         verify_server_name(&leaf.try_into()?, &domain.try_into()?)?;
         let key = PrivateKeyDer::from_pem_slice(pem.as_bytes())?;
         CertifiedKey::from_der(chain, key, &ring::default_provider())?;
-        Ok(Self { pem, validity })
+        Ok(Self { pem, validity, id })
+    }
+
+    /// Its name in ARI; `None` if it does not name the key of its CA.
+    pub(crate) fn id(&self) -> Option<&CertificateIdentifier<'static>> {
+        self.id.as_ref()
     }
 
     pub(crate) fn into_pem(self) -> String {
@@ -129,6 +156,19 @@ impl Certificate {
             .ok()
             .filter(|time| !time.is_zero())
     }
+}
+
+/// RFC 9773 §4.1.
+fn identifier(der: &[u8]) -> Option<CertificateIdentifier<'static>> {
+    let (_, certificate) = x509_parser::parse_x509_certificate(der).ok()?;
+    certificate.iter_extensions().find_map(|extension| {
+        let ParsedExtension::AuthorityKeyIdentifier(issuer) = extension.parsed_extension() else {
+            return None;
+        };
+        let key = issuer.key_identifier.as_ref()?.0;
+        let serial = certificate.raw_serial();
+        Some(CertificateIdentifier::new(key.into(), serial.into()))
+    })
 }
 
 #[cfg(test)]

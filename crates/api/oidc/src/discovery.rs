@@ -42,7 +42,7 @@ pub(crate) type Metadata = ProviderMetadata<
 pub(crate) async fn discover(issuer: &Issuer, transport: &Transport) -> Result<Metadata, String> {
     let explained = |cause| {
         format!(
-            "oidc.issuer {:?}: {cause}; check the provider, oidc.issuer and oidc.ca",
+            "oidc.issuer {:?}: {cause}; check the provider, oidc.issuer and oidc.ca or oidc.extra_ca",
             issuer.as_str()
         )
     };

@@ -15,10 +15,11 @@ use http::{Request, Response, StatusCode, Uri};
 use rustls::ClientConfig;
 use tandem_dns::last_silence;
 use tandem_tasks::lock;
+use tandem_tls::TrustedCas;
 
 use crate::chosen_by::ChosenBy;
-use crate::connection::{BodyLimit, Connection, Server, Upgrade};
-use crate::{Networks, RequestError, Transport};
+use crate::connection::{BodyLimit, BodyReader, Connection, Server, Upgrade};
+use crate::{Networks, RequestError, Transport, add_user_agent};
 
 /// How long an unused connection stays open.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -46,6 +47,12 @@ impl HttpClient {
         }
     }
 
+    /// A client that trusts these CAs, and shows no certificate.
+    #[must_use]
+    pub fn trusting(networks: Networks, cas: &TrustedCas) -> Self {
+        Self::new(networks, Arc::new(cas.client_config()))
+    }
+
     /// Sends a request with an absolute URL, and ignores the body of the response.
     ///
     /// # Errors
@@ -56,7 +63,7 @@ impl HttpClient {
         chosen_by: ChosenBy,
     ) -> Result<StatusCode, RequestError> {
         let response = self
-            .exchange(request, chosen_by, &mut |len| len <= MAX_IGNORED_BODY)
+            .exchange(request, chosen_by, &mut |len, _| len <= MAX_IGNORED_BODY)
             .await?;
         Ok(response.status())
     }
@@ -86,7 +93,9 @@ impl HttpClient {
         chosen_by: ChosenBy,
         may_hold: BodyLimit<'_>,
     ) -> Result<Response<Bytes>, RequestError> {
-        let response = self.exchange(request, chosen_by, may_hold).await?;
+        let response = self
+            .exchange(request, chosen_by, &mut |len, _| may_hold(len))
+            .await?;
         let (head, body) = response.into_parts();
         if head.status.is_success() {
             return Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?));
@@ -118,7 +127,7 @@ impl HttpClient {
         max_body: usize,
     ) -> Result<Response<Bytes>, RequestError> {
         let response = self
-            .exchange(request, ChosenBy::Operator, &mut |len| len <= max_body)
+            .exchange(request, ChosenBy::Operator, &mut |len, _| len <= max_body)
             .await?;
         let (head, body) = response.into_parts();
         Ok(Response::from_parts(head, body.ok_or(RequestError::Body)?))
@@ -127,15 +136,22 @@ impl HttpClient {
     /// Like [`Self::fetch`] for the application of a call, but also returns the page of an error, unless it is too long. A
     /// response without the extension [`PublicServer`](crate::PublicServer) may be a page of the operator's inner network.
     ///
+    /// `on_data` sees the first `max_body` bytes as they arrive, so also those of a body that is too long or never ends.
+    ///
     /// # Errors
     /// [`RequestError`].
     pub async fn fetch_page(
         &self,
         request: Request<Bytes>,
         max_body: usize,
+        on_data: &mut (dyn FnMut(&[u8]) + Send),
     ) -> Result<Response<Bytes>, RequestError> {
+        let mut may_hold = |len: usize, data: &[u8]| {
+            on_data(&data[..data.len().saturating_sub(len.saturating_sub(max_body))]);
+            len <= max_body
+        };
         let response = self
-            .exchange(request, ChosenBy::ApiClient, &mut |len| len <= max_body)
+            .exchange(request, ChosenBy::ApiClient, &mut may_hold)
             .await?;
         if response.status().is_success() && response.body().is_none() {
             return Err(RequestError::Body);
@@ -172,10 +188,10 @@ impl HttpClient {
     ) -> BoxFuture<'_, Result<Upgrade, RequestError>> {
         Box::pin(async move {
             let server = Server::of(request.uri(), ChosenBy::Operator)?;
-            to_origin_form(&mut request)?;
+            complete(&mut request)?;
             let connection = Connection::open(server, &self.networks, &self.tls).await?;
             connection
-                .upgrade(request, &mut |len| len <= max_body)
+                .upgrade(request, &mut |len, _| len <= max_body)
                 .await
         })
     }
@@ -191,11 +207,11 @@ impl HttpClient {
         &'a self,
         mut request: Request<Bytes>,
         chosen_by: ChosenBy,
-        may_hold: BodyLimit<'a>,
+        may_hold: BodyReader<'a>,
     ) -> BoxFuture<'a, Result<Response<Option<Bytes>>, RequestError>> {
         Box::pin(async move {
             let server = Server::of(request.uri(), chosen_by)?;
-            to_origin_form(&mut request)?;
+            complete(&mut request)?;
             // An idle connection may have been closed, or its host lost, so a failure there does not count.
             if let Some(mut idle) = self.take_idle(&server)
                 && let Ok(response) = idle.send(request.clone(), may_hold).await
@@ -236,8 +252,9 @@ impl HttpClient {
     }
 }
 
-/// Moves the URL's authority to the Host field (RFC 9112 §3.2.1). An existing field stays, because it may be signed.
-fn to_origin_form(request: &mut Request<Bytes>) -> io::Result<()> {
+/// Adds `User-Agent`, and moves the URL's authority to `Host` (RFC 9112 §3.2.1). Existing fields stay, because they may be signed.
+fn complete(request: &mut Request<Bytes>) -> io::Result<()> {
+    add_user_agent(request.headers_mut());
     let url = std::mem::take(request.uri_mut());
     if let Some(authority) = url.authority() {
         let host = authority.as_str().parse().map_err(io::Error::other)?;

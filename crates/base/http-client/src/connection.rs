@@ -32,6 +32,9 @@ use crate::{ChosenBy, Networks, RequestError};
 /// Says whether a body may reach this length in bytes.
 pub type BodyLimit<'a> = &'a mut (dyn FnMut(usize) -> bool + Send);
 
+/// Like [`BodyLimit`], but also sees each piece of the body as it arrives.
+pub(crate) type BodyReader<'a> = &'a mut (dyn FnMut(usize, &[u8]) -> bool + Send);
+
 /// How long a host may take to acknowledge a request on a reused connection, besides two round trips. It allows for a delayed
 /// ACK and one lost packet, and leaves a routing callback the time for another connection.
 const REUSE_ACK_TIMEOUT: Duration = Duration::from_millis(500);
@@ -207,7 +210,7 @@ impl Connection {
     pub(crate) async fn send(
         &mut self,
         request: Request<Bytes>,
-        may_hold: BodyLimit<'_>,
+        may_hold: BodyReader<'_>,
     ) -> Result<Response<Option<Bytes>>, RequestError> {
         let (mut head, body) = self.response(request).await?.into_parts();
         if self.is_public {
@@ -224,7 +227,7 @@ impl Connection {
     pub(crate) async fn upgrade(
         mut self,
         request: Request<Bytes>,
-        may_hold: BodyLimit<'_>,
+        may_hold: BodyReader<'_>,
     ) -> Result<Upgrade, RequestError> {
         let response = self.response(request).await?;
         if response.status() == StatusCode::SWITCHING_PROTOCOLS {
@@ -275,12 +278,12 @@ impl Link {
     }
 }
 
-async fn read_body(mut body: Incoming, may_hold: BodyLimit<'_>) -> Option<Bytes> {
+async fn read_body(mut body: Incoming, may_hold: BodyReader<'_>) -> Option<Bytes> {
     let mut whole = Vec::new();
     while let Some(frame) = body.frame().await {
         // Other frames are trailers.
         if let Ok(data) = frame.ok()?.into_data() {
-            may_hold(whole.len() + data.len()).then_some(())?;
+            may_hold(whole.len() + data.len(), &data).then_some(())?;
             whole.extend_from_slice(&data);
         }
     }

@@ -8,6 +8,7 @@ mod client;
 mod connection;
 mod connector;
 mod error;
+mod fields;
 mod networks;
 mod socket;
 
@@ -19,6 +20,7 @@ pub use connection::Transport;
 pub use connection::Upgrade;
 pub use connector::OperatorConnector;
 pub use error::RequestError;
+pub use fields::{USER_AGENT, add_user_agent, parse_retry_after};
 pub use networks::Networks;
 pub use socket::WatchedStream;
 

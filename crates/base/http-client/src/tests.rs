@@ -93,6 +93,29 @@ fn client(allowed: &[&str]) -> HttpClient {
 }
 
 #[tokio::test]
+async fn requests_and_upgrades_have_a_user_agent() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let url = format!("http://{}/", listener.local_addr().expect("an address"));
+    let request = || Request::get(&url).body(Bytes::new()).expect("a request");
+    let user_agent = async || {
+        let (stream, _) = listener.accept().await.expect("a connection");
+        let mut lines = BufReader::new(stream).lines();
+        loop {
+            let line = lines.next_line().await.expect("text").expect("a line");
+            if line.is_empty() || line.starts_with("user-agent") {
+                return line;
+            }
+        }
+    };
+    let client = client(&[]);
+    let expected = format!("user-agent: {}", crate::USER_AGENT);
+    let (_, sent) = tokio::join!(client.send(request(), ChosenBy::Operator), user_agent());
+    assert_eq!(sent, expected);
+    let (_, sent) = tokio::join!(client.upgrade(request(), 0), user_agent());
+    assert_eq!(sent, expected);
+}
+
+#[tokio::test]
 async fn inner_network_is_refused_in_every_spelling() {
     let server = Server::start().await;
     let client = client(&[]);

@@ -56,7 +56,7 @@ impl FromIterator<IpNet> for TrustedProxies {
 }
 
 /// Some load balancers add the client's port.
-fn parse_hop(hop: &[u8]) -> Option<IpAddr> {
+pub(crate) fn parse_hop(hop: &[u8]) -> Option<IpAddr> {
     let hop = str::from_utf8(hop).ok()?.trim();
     hop.parse()
         .or_else(|_| hop.parse().map(|address: SocketAddr| address.ip()))

@@ -15,5 +15,4 @@ pub use error::TranscriptionError;
 pub use meter::TranscriptionMeter;
 pub use recogniser::Recogniser;
 pub use response::{is_hallucination, parse_response};
-pub use retry::parse_retry_after;
 pub use transcriber::{PendingMessage, Transcriber, TranscriptionRequest};

@@ -5,27 +5,27 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, RETRY_AFTER};
 use http::{Request, StatusCode};
-use tandem_http_client::{ChosenBy, HttpClient};
+use tandem_http_client::{HttpClient, parse_retry_after};
 use tandem_model::{Region, Transcript, WebhookUrl};
+use tandem_speech_api::rejects_model;
 
 use crate::form::Form;
-use crate::retry::parse_retry_after;
 use crate::{TranscriptionError, parse_response};
 
-/// The most bytes of a response. The longest message takes about 50 KiB as `verbose_json`.
+/// The most bytes of a response. A minute of speech takes about 40 KiB with `logprobs`.
 const MAX_RESPONSE_LEN: usize = 256 << 10;
 
 /// The settings of a server in the form of OpenAI's transcription API.
 pub struct Recogniser {
     /// The whole URL, which usually ends in `/v1/audio/transcriptions`.
     pub url: WebhookUrl,
-    /// The field `model`; empty to leave it out.
+    /// The field `model`, which also decides the names of the other fields; empty to leave it out.
     pub model: String,
     /// The bearer token, if the server needs one.
     pub api_key: Option<String>,
     /// The server's region. With `None`, it gets no call that is bound to regions.
     pub location: Option<Region>,
-    /// Whether to ask for `verbose_json`, which not every model offers.
+    /// Whether to ask for the probabilities of an utterance's words, which not every server offers.
     pub reports_confidence: bool,
     /// The time for an utterance. A message gets its own length in addition.
     pub timeout: Duration,
@@ -42,14 +42,6 @@ impl Recogniser {
         form: Form,
         wav: &[u8],
     ) -> Result<Request<Bytes>, TranscriptionError> {
-        let format = if self.reports_confidence {
-            "verbose_json"
-        } else {
-            "json"
-        };
-        let form = form
-            .with("model", &self.model)
-            .with("response_format", format);
         let mut request =
             Request::post(self.url.as_str()).header(CONTENT_TYPE, form.content_type());
         if let Some(key) = &self.api_key {
@@ -63,11 +55,10 @@ impl Recogniser {
 
 pub(crate) async fn send(
     request: Request<Bytes>,
+    model: &str,
     http: &HttpClient,
 ) -> Result<Option<Transcript>, TranscriptionError> {
-    let response = http
-        .fetch(request, ChosenBy::Operator, MAX_RESPONSE_LEN)
-        .await?;
+    let response = http.fetch_with_errors(request, MAX_RESPONSE_LEN).await?;
     match response.status() {
         status if status.is_success() => parse_response(response.body()),
         status @ (StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE) => {
@@ -78,6 +69,12 @@ pub(crate) async fn send(
             Err(TranscriptionError::Overloaded {
                 status,
                 retry_after,
+            })
+        }
+        status if rejects_model(status.as_u16(), response.body(), model) => {
+            Err(TranscriptionError::ModelRejected {
+                status,
+                model: model.to_owned(),
             })
         }
         status => Err(TranscriptionError::Status(status)),

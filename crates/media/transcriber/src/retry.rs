@@ -1,9 +1,7 @@
 //! Decides whether a failed request is sent again, and when.
 
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
-use http::HeaderValue;
-use tandem_model::Timestamp;
 use tokio::time::{Instant, sleep};
 
 use crate::TranscriptionError;
@@ -61,20 +59,6 @@ impl Retries {
     }
 }
 
-/// Reads a `Retry-After` field, which has seconds or a date (RFC 9110 §10.2.3).
-#[must_use]
-pub fn parse_retry_after(value: &HeaderValue, now: Timestamp) -> Option<Duration> {
-    let text = value.to_str().ok()?;
-    if let Ok(seconds) = text.parse() {
-        return Some(Duration::from_secs(seconds));
-    }
-    let now = UNIX_EPOCH + Duration::from_nanos(now.unix_nanos);
-    httpdate::parse_http_date(text)
-        .ok()?
-        .duration_since(now)
-        .ok()
-}
-
 #[cfg(test)]
 mod tests {
     use http::StatusCode;
@@ -120,21 +104,5 @@ mod tests {
             attempts(|| TranscriptionError::Status(StatusCode::UNAUTHORIZED)).await,
             [0; 0]
         );
-    }
-
-    #[test]
-    fn forms_of_retry_after() {
-        let now = Timestamp {
-            unix_nanos: 60_000_000_000,
-        };
-        for (text, seconds) in [
-            ("3", Some(3)),
-            ("Thu, 01 Jan 1970 00:01:02 GMT", Some(2)),
-            ("Thu, 01 Jan 1970 00:00:59 GMT", None),
-            ("soon", None),
-        ] {
-            let pause = parse_retry_after(&HeaderValue::from_static(text), now);
-            assert_eq!(pause, seconds.map(Duration::from_secs), "{text}");
-        }
     }
 }

@@ -2,12 +2,13 @@
 
 use std::io::Write;
 
+use anyhow::Context as _;
 use serde_json::json;
 use tandem_cli::{CliError, show};
 
 use super::args::ConfigCommand;
 use crate::certificates::{expiry_problems, sip_tls};
-use crate::config::sections::Oidc;
+use crate::config::sections::{LiveKit, Oidc};
 use crate::config::{Config, ConfigError, load, warnings};
 use crate::managed::{accepted_secrets, load_for_joining};
 use crate::sounds::{load_recording_announcement, load_sounds};
@@ -44,9 +45,7 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Cl
             {
                 warnings.extend(expiry_problems(&tls, None).into_iter().map(|one| one.text));
             }
-            if let Some(Err(error)) = config.oidc.as_ref().map(Oidc::http_client) {
-                return Err(CliError::Input(format!("oidc.ca: {error}")));
-            }
+            check_cas(&config).map_err(|error| CliError::Input(format!("{error:#}")))?;
             accepted_secrets(&config).map_err(|error| CliError::Input(error.to_string()))?;
             load_sounds(&config)
                 .and_then(|_| load_recording_announcement(&config))
@@ -68,6 +67,23 @@ pub(super) fn run(command: &ConfigCommand, out: &mut dyn Write) -> Result<(), Cl
             show(output, &keys, out, |_| text)
         }
     }
+}
+
+fn check_cas(config: &Config) -> anyhow::Result<()> {
+    config.webhooks.http_client()?;
+    config.oidc.as_ref().map(Oidc::http_client).transpose()?;
+    config
+        .rooms
+        .livekit
+        .as_ref()
+        .map(LiveKit::cas)
+        .transpose()?;
+    config.recordings.cas()?;
+    config
+        .records
+        .checked_postgres()
+        .context("records.postgres_url")?;
+    Ok(())
 }
 
 fn verdict(file: &str, warnings: &[String]) -> String {

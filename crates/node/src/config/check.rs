@@ -33,6 +33,7 @@ pub(super) fn check(config: &Config, mistakes: &mut SettingErrors<'_>) {
     check_key_source(&config.secrets, mistakes);
     check_bucket(&config.recordings, mistakes);
     check_postgres(&config.records, mistakes);
+    check_metrics(config, mistakes);
     check_people(config, mistakes);
     check_domain(config, mistakes);
     check_mappings(&config.sip, mistakes);
@@ -451,11 +452,16 @@ fn check_key_source(secrets: &Secrets, mistakes: &mut SettingErrors<'_>) {
     }
 }
 
+fn check_metrics(config: &Config, mistakes: &mut SettingErrors<'_>) {
+    if config.metrics.token.is_some() && !config.metrics.allowed_networks.is_empty() {
+        let text = "metrics.allowed_networks has no effect, because metrics.token is required from every network: remove one of them";
+        mistakes.at_key("metrics.allowed_networks", text.to_owned());
+    }
+}
+
 fn check_postgres(records: &Records, mistakes: &mut SettingErrors<'_>) {
     if let Err(error) = records.postgres() {
-        let text = format!(
-            "records.postgres_url: {error}: write postgres://USER:PASSWORD@HOST:5432/DATABASE"
-        );
+        let text = format!("records.postgres_url: {error}");
         mistakes.at_key("records.postgres_url", text);
     }
 }

@@ -64,7 +64,7 @@ impl Presence {
             managed,
             own: plane.cluster().context("no cluster")?.own.clone(),
             trust: plane.trust().context("no certificate")?.clone(),
-            http: Arc::new(config.webhooks.http_client().context("webhooks.ca")?),
+            http: Arc::new(config.webhooks.http_client()?),
             attempts: 0,
             warned_at: None,
             has_drained: false,

@@ -45,7 +45,7 @@ pub(super) async fn is_invited_elsewhere(
     let own = Directory::new(config.trust_dir())
         .authorities()
         .context("the certificates of this node")?;
-    let http = config.webhooks.http_client().context("webhooks.ca")?;
+    let http = config.webhooks.http_client()?;
     let cause = match timeout(
         PROBE_TIMEOUT,
         invitation.is_for_another_cluster(&http, &own),

@@ -48,14 +48,11 @@ pub(super) fn api_config(
             &config.node,
             &config.storage,
             config.webhooks.networks(),
-        ),
+        )?,
         audit_dir: config.storage.dir.join("audit"),
         capture: capture.clone(),
         streams: streams.clone(),
-        webhooks: config
-            .webhooks
-            .delivery(config.webhook_journal())
-            .context("webhooks.ca")?,
+        webhooks: config.webhooks.delivery(config.webhook_journal())?,
         livekit_webhooks: config.webhooks.livekit(),
         rtc: webrtc.map(|webrtc| webrtc.rtc().clone()),
         relayed: tandem_api::RelayedParticipants {
@@ -81,7 +78,7 @@ fn oidc_config(config: &Config) -> Result<Option<OidcConfig>> {
     let settings = oidc.settings(&config.storage).map_err(anyhow::Error::msg);
     Ok(Some(OidcConfig {
         settings: settings.context("oidc.issuer")?,
-        client: oidc.http_client().context("oidc.ca")?,
+        client: oidc.http_client()?,
     }))
 }
 

@@ -7,10 +7,12 @@ use anyhow::{Context as _, Result};
 use tandem_acme::Acme;
 use tandem_control_plane::ControlPlane;
 use tandem_health::{Check, Problem};
+use tandem_http_client::HttpClient;
 use tandem_node::certificates::{expiry_problems, sip_tls};
 use tandem_node::config::Config;
 use tandem_sip_io::Tls;
 use tandem_tasks::Spawner;
+use tandem_tls::TrustedCas;
 use tonic::service::Routes;
 
 /// How long a start waits for the first certificate. Calls over UDP need none.
@@ -41,11 +43,9 @@ impl Certificates {
         let tls = sip_tls(config)
             .context("sip.tls")?
             .expect("ACME has a file in [sip.tls]");
-        let http = tandem_webhooks::http_client(
-            config.webhooks.networks(),
-            config.public.acme_ca.as_deref(),
-        )
-        .context("public.acme_ca")?;
+        let cas = TrustedCas::from_file_or_public(config.public.acme_ca.as_deref())
+            .context("public.acme_ca")?;
+        let http = HttpClient::trusting(config.webhooks.networks(), &cas);
         let acme = Acme::start(settings, http, tls.clone(), plane.clone(), tasks)
             .await
             .context("public.acme_listen")?;

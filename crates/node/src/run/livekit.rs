@@ -22,6 +22,7 @@ pub(super) fn start(
     let plane = plane.clone();
     let config = LiveKitConfig {
         url: server.url.parse().map_err(anyhow::Error::msg)?,
+        cas: server.cas()?,
         api_key: server.api_key.clone(),
         api_secret: server.api_secret.reveal().to_owned(),
         region: server.region.as_deref().map(Region::try_new).transpose()?,
@@ -29,8 +30,7 @@ pub(super) fn start(
         agent_timeout: server.supervise_agents.then_some(server.agent_timeout),
         rule_settings: Box::new(move |id| rule_settings(&plane, id)),
     };
-    let livekit = LiveKit::start(config, media.clone())
-        .context("rooms.livekit.url needs TLS: install ca-certificates, or set SSL_CERT_FILE")?;
+    let livekit = LiveKit::start(config, media.clone()).context("rooms.livekit.api_secret")?;
     Ok(Some(Arc::new(livekit)))
 }
 

@@ -14,10 +14,11 @@ use tandem_prompts::{Prompts, Speech, SpeechRequester, Unmetered};
 use tandem_rtp_proto::Codec;
 use tandem_ssml::SpokenText;
 use tandem_tasks::TaskGroup;
-use tandem_test_kit::Phone;
+use tandem_test_kit::{Phone, Recogniser, until};
 use tokio::net::TcpListener;
 
-use crate::support::Node;
+use crate::commands::User;
+use crate::support::{Node, write_node_config};
 use crate::twiml::rule;
 use crate::waiting::expect_notice;
 
@@ -51,8 +52,10 @@ impl Speaker {
              speech.voices = [{{ language = 'de', voice = 'eva' }}, {{ language = 'ru', voice = 'broken' }}]"
         );
         let config = tandem_node::config::parse(&settings).expect("valid");
-        let http =
-            tandem_webhooks::http_client(Networks::public_and(Vec::new()), None).expect("a client");
+        let http = tandem_http_client::HttpClient::trusting(
+            Networks::public_and(Vec::new()),
+            &tandem_tls::TrustedCas::none(),
+        );
         let tasks = TaskGroup::current();
         let prompts = Prompts::new(
             Arc::new(http),
@@ -118,6 +121,48 @@ async fn fallback_names_its_own_losses() {
         speech.notices,
         [ReasonCode::SpeechFailed, ReasonCode::TextNotSpoken]
     );
+}
+
+#[test]
+fn rejected_models_are_named_with_their_settings() {
+    const REJECTION: &str = r#"{"error": {"message": "swordfish", "code": "model_not_found"}}"#;
+    let [speaker, recogniser] = [Recogniser::start(), Recogniser::start()];
+    let folder = tempfile::tempdir().expect("a folder");
+    let settings = format!(
+        "[transcription]\nurl = '{}'\n[speech]\nurl = '{}'\nvoices = [{{ language = 'de', voice = 'eva', model = 'gone' }}]\n",
+        recogniser.url(),
+        speaker.url()
+    );
+    let node = Node::serve(&write_node_config(folder.path(), "", &settings));
+    let twiml = r#"<Response><Say language="de-DE">Ja</Say><Say>Yes</Say><Gather input="speech" speechTimeout="auto" timeout="30"/></Response>"#;
+    node.sip_api(
+        "CreateSIPDispatchRule",
+        &rule("100", &json!({"tandem.voice.twiml": twiml})),
+    );
+    let mut phone = Phone::new(node.sip, "anna", "100", Codec::Pcmu, 440.0);
+    let user = User { folder, node };
+
+    phone.call();
+    speaker.request().respond(404, REJECTION);
+    speaker.request().respond(404, REJECTION);
+    recogniser.hear(&mut phone).respond(404, REJECTION);
+
+    for command in ["status", "doctor --no-call"] {
+        let printed = until("the recogniser's problem", || {
+            let output = user.command(command).output().expect("it runs");
+            let words = Vec::from_iter(str::from_utf8(&output.stdout).ok()?.split_whitespace());
+            Some(words.join(" ")).filter(|text| text.contains("transcription.model"))
+        });
+        for (model, setting) in [
+            ("gone", "speech.voices[0].model"),
+            ("tts-1", "speech.model"),
+            ("whisper-1", "transcription.model"),
+        ] {
+            let problem = format!("rejected the model {model:?} with 404 Not Found: see {setting}");
+            assert!(printed.contains(&problem), "{command}: {printed}");
+        }
+        assert!(!printed.contains("swordfish"), "{command}: {printed}");
+    }
 }
 
 #[test]

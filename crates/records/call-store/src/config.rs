@@ -8,7 +8,7 @@ use std::time::Duration;
 use tandem_model::Region;
 
 use crate::StoreError;
-use crate::sql::remove_file;
+use crate::sql::{PostgresUrl, remove_file};
 
 pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 pub(crate) const SPOOL_FILES: [&str; 2] = ["spool-0", "spool-1"];
@@ -97,34 +97,29 @@ impl Retention {
 /// A PostgreSQL database. `Debug` hides its password.
 #[derive(Clone)]
 pub struct PostgresConfig {
-    pub(crate) server: tokio_postgres::Config,
+    pub(crate) url: PostgresUrl,
     pub(crate) location: Option<Region>,
 }
 
 impl PostgresConfig {
     /// Reads a connection URL as libpq does. Records that are bound to regions go there only if `location` is among these.
     ///
-    /// Without `sslmode`, the connection is not encrypted. `require`, `verify-ca` and `verify-full` all check the
-    /// server's certificate and name against the system's CAs.
+    /// Unlike there, `sslmode=require` always checks the server's certificate, and the public CAs stand in for a missing
+    /// `sslrootcert`. No file is opened.
     ///
     /// # Errors
     /// If the URL is malformed, or has no host or no user. The error does not quote it.
     pub fn new(url: &str, location: Option<Region>) -> Result<Self, StoreError> {
-        // The library knows only `require`, and leaves the checks to rustls, which always makes both.
-        let url = url.replace("sslmode=verify-full", "sslmode=require");
-        let url = url.replace("sslmode=verify-ca", "sslmode=require");
-        let mut server: tokio_postgres::Config = url.parse()?;
-        if server.get_hosts().is_empty() || server.get_user().is_none() {
-            return Err(StoreError::Other(
-                "the host or the user is missing".to_owned(),
-            ));
-        }
-        // `prefer` would refuse the self-signed certificate that Debian's server has by default.
-        if server.get_ssl_mode() == tokio_postgres::config::SslMode::Prefer {
-            server.ssl_mode(tokio_postgres::config::SslMode::Disable);
-        }
-        server.application_name("tandem");
-        Ok(Self { server, location })
+        let url = url.parse()?;
+        Ok(Self { url, location })
+    }
+
+    /// Reads the certificates and the key that the URL names. Each login reads them again.
+    ///
+    /// # Errors
+    /// A file is unusable.
+    pub fn check_files(&self) -> Result<(), StoreError> {
+        self.url.check_files()
     }
 }
 

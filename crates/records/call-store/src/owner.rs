@@ -88,7 +88,7 @@ impl StoreOwner {
                 .map(|postgres| postgres.location.clone()),
         };
         let server = config.postgres.as_ref().map(|postgres| Server {
-            hosts: Arc::new(PostgresHosts::new(postgres.server.clone())),
+            hosts: Arc::new(PostgresHosts::new(postgres.url.clone())),
             runtime,
             running: running.subscribe(),
         });

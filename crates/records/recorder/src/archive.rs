@@ -91,7 +91,7 @@ impl Archive {
             publisher: Publisher::new(Arc::clone(&index), shared),
             budget: Arc::new(RecordingBudget::new(config.dir.clone(), limits_of)),
             copies: CopyQueue::new(&config.index_dir),
-            connections: Connections::new(config.networks.clone(), config.aws.clone()),
+            connections: Connections::new(&config),
             writes: Batcher::default(),
             syncs: Batcher::default(),
             folders: Arc::new(Folders::new(config.dir.clone())),

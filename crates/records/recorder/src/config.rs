@@ -3,6 +3,7 @@ use std::time::Duration;
 
 use tandem_http_client::Networks;
 use tandem_model::Region;
+use tandem_tls::TrustedCas;
 
 use crate::{AwsEnvironment, Bucket, SampleRate};
 
@@ -24,6 +25,8 @@ pub struct RecorderConfig {
     pub bucket_location: Option<Region>,
     /// The networks that the buckets of requests may be in. `bucket` may be in any.
     pub networks: Networks,
+    /// The CAs that may sign the certificates of stores, and of the WebSockets that receive tracks.
+    pub cas: TrustedCas,
     /// The rate of the recordings of calls; `None` for [`SampleRate::for_call`]. `Egress` requests have their own.
     pub sample_rate: Option<SampleRate>,
     /// Whether new files are encrypted.
@@ -90,6 +93,7 @@ mod tests {
             aws: AwsEnvironment::default(),
             bucket_location: eu.clone(),
             networks: Networks::public_and(Vec::new()),
+            cas: TrustedCas::none(),
             sample_rate: None,
             encrypts: false,
             retention: None,

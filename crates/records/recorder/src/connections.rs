@@ -5,28 +5,25 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use object_store::aws::AwsCredentialProvider;
-use tandem_http_client::{ChosenBy, HttpClient, Networks};
+use tandem_http_client::{ChosenBy, HttpClient};
 use tokio::sync::OnceCell;
 
 use crate::bucket::OpenBucket;
-use crate::error::blocking;
-use crate::http_client::{Transport, new_client};
-use crate::{AwsEnvironment, Bucket};
+use crate::http_client::Transport;
+use crate::{AwsEnvironment, Bucket, RecorderConfig};
 
-/// Both parts are created on first use, because most nodes have no bucket.
 pub(crate) struct Connections {
-    networks: Networks,
     environment: AwsEnvironment,
-    http: OnceCell<Arc<HttpClient>>,
+    http: Arc<HttpClient>,
+    /// Created on first use, because most nodes have no bucket.
     credentials: OnceCell<AwsCredentialProvider>,
 }
 
 impl Connections {
-    pub(crate) fn new(networks: Networks, environment: AwsEnvironment) -> Self {
+    pub(crate) fn new(config: &RecorderConfig) -> Self {
         Self {
-            networks,
-            environment,
-            http: OnceCell::new(),
+            environment: config.aws.clone(),
+            http: Arc::new(HttpClient::trusting(config.networks.clone(), &config.cas)),
             credentials: OnceCell::new(),
         }
     }
@@ -36,8 +33,7 @@ impl Connections {
         bucket: &Bucket,
         chosen_by: ChosenBy,
     ) -> io::Result<OpenBucket> {
-        let client = self.http_client().await?;
-        let transport = || Transport::new(Arc::clone(client), chosen_by);
+        let transport = || Transport::new(Arc::clone(&self.http), chosen_by);
         if !bucket.access_key.is_empty() {
             return bucket.connect(transport(), None);
         }
@@ -56,17 +52,11 @@ impl Connections {
         bucket.connect(transport(), Some(Arc::clone(provider)))
     }
 
-    pub(crate) async fn http_client(&self) -> io::Result<&Arc<HttpClient>> {
-        let create = || {
-            let networks = self.networks.clone();
-            blocking(move || new_client(networks))
-        };
-        self.http.get_or_try_init(create).await
+    pub(crate) fn http_client(&self) -> &HttpClient {
+        &self.http
     }
 
     pub(crate) fn close_idle(&self) {
-        if let Some(client) = self.http.get() {
-            client.close_idle(Instant::now());
-        }
+        self.http.close_idle(Instant::now());
     }
 }

@@ -7,14 +7,12 @@ use std::{fmt, io};
 use http::header::CONTENT_RANGE;
 use http::{Method, StatusCode};
 use http_body_util::BodyExt as _;
-use hyper_rustls::ConfigBuilderExt as _;
 use object_store::ClientOptions;
 use object_store::client::{
     self, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpRequestBody, HttpResponse,
     HttpService,
 };
-use rustls::ClientConfig;
-use tandem_http_client::{ChosenBy, HttpClient, Networks, RequestError};
+use tandem_http_client::{ChosenBy, HttpClient, RequestError};
 use tandem_tasks::lock;
 use tokio::time::timeout;
 
@@ -22,17 +20,6 @@ use tokio::time::timeout;
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(120);
 /// The longest response in bytes. Files are read in smaller parts.
 const MAX_RESPONSE: usize = 4 << 20;
-
-/// A client that trusts the certificate authorities of this machine. Blocks while it reads them.
-pub(crate) fn new_client(networks: Networks) -> io::Result<Arc<HttpClient>> {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let tls = ClientConfig::builder_with_provider(provider)
-        .with_safe_default_protocol_versions()
-        .map_err(io::Error::other)?
-        .with_native_roots()?
-        .with_no_client_auth();
-    Ok(Arc::new(HttpClient::new(networks, Arc::new(tls))))
-}
 
 /// Sends the requests of one operation on a bucket, and remembers what the library does not pass on. Clones share that.
 #[derive(Clone)]

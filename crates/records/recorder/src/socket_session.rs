@@ -3,7 +3,7 @@ use std::time::{Duration, Instant};
 
 use http::{HeaderMap, HeaderValue, header};
 use tandem_model::SocketUrl;
-use tandem_streams::{ConnectError, Socket};
+use tandem_streams::Socket;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::{MissedTickBehavior, timeout};
 
@@ -50,8 +50,7 @@ impl<'a> SocketSession<'a> {
     }
 
     async fn connect(&self, url: &SocketUrl) -> Result<Socket, SocketError> {
-        let http = self.session.archive.connections.http_client().await;
-        let http = http.map_err(|error| ConnectError::Connection(error.into()))?;
+        let http = self.session.archive.connections.http_client();
         let content_type = HeaderValue::from_static(CONTENT_TYPE);
         let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, content_type)]);
         let connecting = tandem_streams::connect(http, url, headers);

@@ -1,16 +1,15 @@
 //! One HTTP request of a *delivery*, which is one webhook event for one receiver.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{HeaderValue, USER_AGENT};
 use http::{Request, StatusCode};
 use tandem_http_client::{HttpClient, RequestError};
 use tandem_signing::UnsignedRequest;
 use tandem_tasks::run_blocking;
 use tokio::time::timeout;
 
+use crate::shared::Shared;
 use crate::{Delivery, Receivers, Target};
 
 /// One attempt of a delivery.
@@ -24,7 +23,7 @@ pub(crate) struct Attempt {
 /// Why an attempt failed, with a text for the operator.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub(crate) enum Failure {
+pub enum Failure {
     /// A later attempt may succeed.
     Temporary(String),
     /// The receiver is unknown, or has no key. It was deleted, unless this node is behind the log.
@@ -39,8 +38,12 @@ impl Attempt {
         &self,
         receivers: Arc<dyn Receivers>,
         http: &HttpClient,
-        limit: Duration,
+        shared: &Shared,
     ) -> Result<(), Failure> {
+        if self.delivery.callback.is_some() {
+            return self.run_callback(shared).await;
+        }
+        let limit = shared.config.retries.timeout;
         let delivery = self.delivery.clone();
         // Each attempt is signed anew, because signatures expire.
         let signed = run_blocking(move || receivers.target(&delivery)).await;
@@ -71,6 +74,17 @@ impl Attempt {
             }
         }
     }
+
+    async fn run_callback(&self, shared: &Shared) -> Result<(), Failure> {
+        let mut senders = shared.callback_sender.subscribe();
+        let sender = senders
+            .wait_for(Option::is_some)
+            .await
+            .ok()
+            .and_then(|sender| sender.as_ref()?.upgrade())
+            .ok_or_else(|| Failure::Temporary("the node is shutting down".to_owned()))?;
+        sender.attempt(&self.delivery, self.number).await
+    }
 }
 
 fn request(target: &Target, body: Bytes) -> http::Result<Request<Bytes>> {
@@ -78,15 +92,13 @@ fn request(target: &Target, body: Bytes) -> http::Result<Request<Bytes>> {
     let scheme = if url.is_secure() { "https" } else { "http" };
     let url = format!("{scheme}://{}{}", url.authority(), url.target());
     let mut request = Request::post(url).body(body)?;
-    let headers = request.headers_mut();
-    headers.extend(target.headers.clone());
-    let agent = concat!("tandem/", env!("CARGO_PKG_VERSION"));
-    headers.insert(USER_AGENT, HeaderValue::from_static(agent));
+    request.headers_mut().extend(target.headers.clone());
     Ok(request)
 }
 
 /// Whether a later attempt may get another status.
-fn is_temporary(status: StatusCode) -> bool {
+#[must_use]
+pub fn is_temporary(status: StatusCode) -> bool {
     status.is_server_error()
         || matches!(
             status,

@@ -85,6 +85,10 @@ impl HeldCopies {
         Ok(())
     }
 
+    pub(crate) fn copies_of(&self, owner: u64) -> Option<&Outbox> {
+        self.by_owner.get(&owner).map(|held| &held.outbox)
+    }
+
     /// Ends the leases of some owners now.
     pub fn expire(&mut self, is_lost: impl Fn(u64) -> bool, now: Instant) {
         for held in self
@@ -161,8 +165,8 @@ mod tests {
     use crate::{DeliveryState, Mirror, WebhooksConfig};
 
     fn owner(events: &[&str]) -> Arc<Shared> {
-        let config =
-            WebhooksConfig::new("unused".into(), Networks::public_and(Vec::new()), None).unwrap();
+        let cas = tandem_tls::TrustedCas::none();
+        let config = WebhooksConfig::new("unused".into(), Networks::public_and(Vec::new()), &cas);
         let shared = Arc::new(Shared::new(config, Outbox::default()));
         for event in events {
             shared.outbox().add(Delivery {

@@ -14,6 +14,7 @@ use rustls::pki_types::PrivateKeyDer;
 use tandem_http_client::{ChosenBy, Networks};
 use tandem_model::WebhookUrl;
 use tandem_test_kit::TIMEOUT;
+use tandem_tls::TrustedCas;
 use tandem_webhooks::{
     Delivery, DeliveryState, Receivers, RetryPolicy, Subject, Target, Webhooks, WebhooksConfig,
     WebhooksOwner,
@@ -178,8 +179,8 @@ impl Setup {
     fn new(ca: Option<&Path>) -> Self {
         let dir = tempfile::tempdir().expect("a directory");
         let loopback = Networks::public_and(vec!["127.0.0.0/8".parse().expect("a network")]);
-        let mut config =
-            WebhooksConfig::new(dir.path().join("journal"), loopback, ca).expect("authorities");
+        let cas = TrustedCas::from_file_or_public(ca).expect("authorities");
+        let mut config = WebhooksConfig::new(dir.path().join("journal"), loopback, &cas);
         // On a busy machine, a slow receiver must not count as unreachable.
         config.retries = RetryPolicy {
             attempts: Some(4),
@@ -444,7 +445,6 @@ async fn certificate_is_checked() {
 
     std::fs::write(&ca, "nothing").expect("written");
     for file in [ca, dir.path().join("none")] {
-        let networks = Networks::public_and(Vec::new());
-        assert!(WebhooksConfig::new("journal".into(), networks, Some(&file)).is_err());
+        assert!(TrustedCas::from_file_or_public(Some(&file)).is_err());
     }
 }

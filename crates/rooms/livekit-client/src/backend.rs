@@ -33,7 +33,7 @@ impl LiveKit {
     /// is to run the calls.
     ///
     /// # Errors
-    /// The URL needs TLS, and the machine has no CA certificates.
+    /// The secret cannot sign tokens.
     pub fn start(config: LiveKitConfig, media: Media) -> io::Result<Self> {
         let shared = Arc::new(Shared {
             server: Server::new(&config)?,

@@ -5,10 +5,13 @@ use std::time::Duration;
 
 use http::Uri;
 use tandem_model::Region;
+use tandem_tls::TrustedCas;
 
 /// The server, and how long calls wait for it.
 pub struct LiveKitConfig {
     pub url: ServerUrl,
+    /// The CAs that may sign its certificate.
+    pub cas: TrustedCas,
     pub api_key: String,
     pub api_secret: String,
     /// The region of the server, with its agents and recordings; `None` if it is unknown.

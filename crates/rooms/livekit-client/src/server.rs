@@ -1,7 +1,6 @@
 //! HTTP requests to the LiveKit server: Twirp calls, and the upgrade to a WebSocket.
 
 use std::io;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use base64::Engine as _;
@@ -9,11 +8,9 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE};
 use bytes::Bytes;
 use http::{Request, Response, StatusCode, header};
 use hyper::upgrade::Upgraded;
-use hyper_rustls::ConfigBuilderExt as _;
 use hyper_util::rt::TokioIo;
 use jsonwebtoken::{EncodingKey, Header, get_current_timestamp};
 use prost::Message;
-use rustls::{ClientConfig, RootCertStore};
 use serde_json::{Value, json};
 use tandem_http_client::{HttpClient, Networks, Upgrade};
 use tandem_model::RoomName;
@@ -48,16 +45,6 @@ pub(crate) struct Server {
 impl Server {
     pub(crate) fn new(config: &LiveKitConfig) -> io::Result<Self> {
         let base = config.url.to_http();
-        let provider = rustls::crypto::ring::default_provider();
-        let tls = ClientConfig::builder_with_provider(provider.into())
-            .with_safe_default_protocol_versions()
-            .map_err(io::Error::other)?;
-        let tls = if base.starts_with("http:") {
-            // Without TLS, the machine needs no certificates.
-            tls.with_root_certificates(RootCertStore::empty())
-        } else {
-            tls.with_native_roots()?
-        };
         // The allowed networks only restrict URLs of API clients, and this is the operator's.
         let networks = Networks::public_and(Vec::new());
         Ok(Self {
@@ -65,7 +52,7 @@ impl Server {
             key: config.api_key.clone(),
             secret: EncodingKey::from_secret(config.api_secret.as_bytes())
                 .map_err(io::Error::other)?,
-            client: HttpClient::new(networks, Arc::new(tls.with_no_client_auth())),
+            client: HttpClient::trusting(networks, &config.cas),
         })
     }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use http::header::InvalidHeaderValue;
 use http::{HeaderMap, Uri};
-use tandem_http_client::{ChosenBy, HttpClient, RequestError, Transport};
+use tandem_http_client::{ChosenBy, HttpClient, RequestError, Transport, add_user_agent};
 use tandem_model::{ReasonCode, SocketUrl};
 use tandem_signing::SignError;
 use tandem_stream_proto::MAX_MESSAGE_LEN;
@@ -84,6 +84,7 @@ pub(crate) async fn connect_with(
     );
     let mut request = uri(&target)?.into_client_request()?;
     request.headers_mut().extend(headers);
+    add_user_agent(request.headers_mut());
     let (socket, _) = client_async_with_config(request, transport, Some(settings())).await?;
     Ok(socket)
 }

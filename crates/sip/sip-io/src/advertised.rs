@@ -3,6 +3,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use ipnet::IpNet;
+use tandem_limits::is_private;
 use tandem_sip_proto::Transport;
 
 use crate::Listener;
@@ -205,17 +206,6 @@ impl Advertised {
             .iter()
             .flat_map(|ip| [ip.local, ip.advertised]);
         self.usual.into_iter().chain(networks).chain(floating)
-    }
-}
-
-/// Whether the Internet has no route to an address (RFC 1918, RFC 4193, RFC 6598).
-pub(crate) fn is_private(ip: IpAddr) -> bool {
-    match ip.to_canonical() {
-        IpAddr::V4(ip) => {
-            let is_shared = matches!(ip.octets(), [100, 64..128, ..]);
-            ip.is_private() || ip.is_loopback() || ip.is_link_local() || is_shared
-        }
-        IpAddr::V6(ip) => ip.is_unique_local() || ip.is_loopback() || ip.is_unicast_link_local(),
     }
 }
 

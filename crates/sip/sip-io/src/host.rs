@@ -6,8 +6,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 use ipnet::IpNet;
 use nix::ifaddrs::{InterfaceAddress, getifaddrs};
 use nix::sys::socket::SockaddrStorage;
-
-use crate::advertised::is_private;
+use tandem_limits::is_private;
 
 /// Addresses for documentation (RFC 5737, RFC 3849), to which only the default routes lead.
 const ELSEWHERE: [IpAddr; 2] = [

@@ -10,6 +10,7 @@ mod digest;
 mod endpoint;
 mod masked;
 mod message;
+mod number;
 mod outgoing;
 mod postgres_url;
 mod proxy;
@@ -45,6 +46,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("endpoint", endpoint::run),
     ("masked", masked::run),
     ("message", message::run),
+    ("number", number::run),
     ("outgoing", outgoing::run),
     ("postgres_url", postgres_url::run),
     ("proxy", proxy::run),

@@ -1,8 +1,7 @@
 //! Tells valid tokens from missing and forged ones, for the limits of clients.
 
 use axum::extract::Request;
-use ring::digest::{Digest, SHA256, digest};
-use tandem_api_base::auth::Keys;
+use tandem_api_base::auth::{Caller, Keys};
 use tandem_api_base::error::ApiError;
 use tandem_api_base::http_request::{access_token, header};
 use tandem_api_base::keys::Proof;
@@ -10,6 +9,7 @@ use tandem_api_twilio::{PATH_PREFIX, Unauthorized};
 use tandem_api_videosdk::VideoSdkKeys;
 
 use super::callers::Callers;
+use super::metrics::{MetricsAccess, is_for_metrics};
 use crate::config::ApiConfig;
 
 /// The credentials of a request, before its method checks their grants.
@@ -27,25 +27,17 @@ pub(super) struct Verifier {
     keys: Keys,
     callers: Callers,
     videosdk_keys: VideoSdkKeys,
-    /// Hashed, so that the time of a comparison reveals nothing about the token.
-    metrics_authorization: Option<Digest>,
+    pub(super) metrics: MetricsAccess,
 }
 
 impl Verifier {
     pub(super) fn new(config: &ApiConfig, callers: Callers) -> Self {
-        let token = config.access.metrics_token.as_ref();
         Self {
             keys: config.keys.clone(),
             callers,
             videosdk_keys: config.videosdk_keys.clone(),
-            metrics_authorization: token
-                .map(|token| digest(&SHA256, format!("Bearer {token}").as_bytes())),
+            metrics: MetricsAccess::new(&config.access),
         }
-    }
-
-    /// Whether the request is for `/metrics`, and that needs a token.
-    pub(super) fn needs_metrics_token(&self, request: &Request) -> bool {
-        self.metrics_authorization.is_some() && request.uri().path() == "/metrics"
     }
 
     /// Like [`Self::credentials`], but waits for the identity provider's keys if an ID token has a new one. A gateway
@@ -82,36 +74,41 @@ impl Verifier {
         if authorization.is_empty() && in_query.is_empty() {
             return Credentials::Missing;
         }
-        if let Some(wanted) = self
-            .metrics_authorization
-            .filter(|_| self.needs_metrics_token(request))
-        {
-            return if wanted.as_ref() == digest(&SHA256, authorization.as_bytes()).as_ref() {
-                Credentials::Valid(String::new())
-            } else {
-                Credentials::Forged
-            };
+        if self.metrics.has_token(request) {
+            return Credentials::Valid(String::new());
         }
-        // The error is `false` for forged credentials, and `true` for others that cannot be used.
-        let caller = if is_for_videosdk(request) {
-            self.videosdk_keys
-                .caller(authorization)
-                .map_err(|_| self.videosdk_keys.has_signed(authorization))
-        } else if is_for_twilio(request) {
-            tandem_api_twilio::caller(&self.keys, authorization)
-                .map_err(|fault| fault != Unauthorized::Wrong)
-        } else {
-            self.callers
-                .caller(authorization, &in_query)
-                .map_err(|_| self.callers.is_genuine(authorization, &in_query))
-        };
-        match caller {
+        match self.caller(request) {
             Ok(caller) if caller.is_known() => Credentials::Valid(caller.key().to_owned()),
             Err(is_genuine) if !is_genuine => Credentials::Forged,
             // An expired token is not a guess, so it must not lead to a lock-out.
             Ok(_) | Err(_) => Credentials::Missing,
         }
     }
+
+    /// The error is `false` for forged credentials, and `true` for others that cannot be used.
+    pub(super) fn caller(&self, request: &Request) -> Result<Caller, bool> {
+        let authorization = header(request.headers(), "authorization");
+        if is_for_videosdk(request) {
+            self.videosdk_keys
+                .caller(authorization)
+                .map_err(|_| self.videosdk_keys.has_signed(authorization))
+        } else if uses_basic_scheme(request) {
+            tandem_api_twilio::caller(&self.keys, authorization)
+                .map_err(|fault| fault != Unauthorized::Wrong)
+        } else {
+            let in_query = access_token(request.uri());
+            self.callers
+                .caller(authorization, &in_query)
+                .map_err(|_| self.callers.is_genuine(authorization, &in_query))
+        }
+    }
+}
+
+/// Prometheus cannot sign a token, so it may send a key and its secret as Twilio's clients do.
+fn uses_basic_scheme(request: &Request) -> bool {
+    let authorization = header(request.headers(), "authorization");
+    is_for_twilio(request)
+        || (is_for_metrics(request) && tandem_api_twilio::proof(authorization).is_some())
 }
 
 /// The API key that the credentials of a request name, and their proof, whether that is genuine or not.
@@ -122,7 +119,7 @@ pub(super) fn proof(request: &Request) -> Option<(String, Proof)> {
             VideoSdkKeys::named_by(authorization)?,
             Proof::Token(authorization.to_owned()),
         ))
-    } else if is_for_twilio(request) {
+    } else if uses_basic_scheme(request) {
         tandem_api_twilio::proof(authorization)
     } else {
         Keys::proof(authorization, &access_token(request.uri()))

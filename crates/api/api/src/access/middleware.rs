@@ -10,7 +10,7 @@ use std::time::Duration;
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use http::header::{RETRY_AFTER, WWW_AUTHENTICATE};
+use http::header::RETRY_AFTER;
 use http::{HeaderValue, Method, StatusCode};
 use tandem_api_base::http_request::{ClientAddress, discard, header};
 use tandem_api_base::{ApiError, Code};
@@ -21,6 +21,7 @@ use tokio::time::{sleep, timeout};
 
 use super::credentials::{Credentials, is_for_twilio, is_for_videosdk, proof};
 use super::limiter::{Limited, Limiter};
+use super::metrics::is_for_metrics;
 
 /// The delay of a stranger's refusal. An immediate one would only bring its next request sooner.
 const REFUSAL_DELAY: Duration = Duration::from_millis(200);
@@ -71,18 +72,16 @@ pub(crate) async fn limit(
             return response;
         }
     }
+    if is_for_metrics(&request) {
+        let verifier = &limiter.verifier;
+        let caller = verifier.caller(&request).ok().filter(|_| is_valid);
+        if let Some(refusal) = verifier.metrics.refusal(&request, client, caller.as_ref()) {
+            return refusal;
+        }
+    }
     if is_valid {
         request.extensions_mut().insert(Authenticated);
         return next.run(request).await;
-    }
-    if limiter.verifier.needs_metrics_token(&request) {
-        let text = "send metrics.token as a bearer token";
-        return (
-            StatusCode::UNAUTHORIZED,
-            [(WWW_AUTHENTICATE, "Bearer")],
-            text,
-        )
-            .into_response();
     }
     serve_anonymous(request, next, &connection).await
 }

@@ -4,6 +4,7 @@ pub(crate) mod callers;
 mod credentials;
 mod key_shares;
 pub(crate) mod limiter;
+mod metrics;
 pub(crate) mod middleware;
 mod rate;
 pub(crate) mod sites;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
-use tandem_limits::{LocalSites, LockoutPolicy, TrustedProxies};
+use tandem_limits::{LocalSites, LockoutPolicy, PrivateClients, TrustedProxies};
 use tandem_model::KeyLimits;
 use tandem_tcp_io::PortLimits;
 
@@ -16,8 +16,10 @@ pub struct AccessConfig {
     pub keys: BTreeMap<String, KeyLimits>,
     /// Moves `/metrics` to this address, which also answers health checks.
     pub metrics_address: Option<SocketAddr>,
-    /// The bearer token that `/metrics` requires; `None` requires none.
+    /// The bearer token for `/metrics`. With it, no client is served for its address alone.
     pub metrics_token: Option<String>,
+    /// The clients that read `/metrics` without credentials, unless there is a `metrics_token`.
+    pub metrics_clients: PrivateClients,
     /// If set, only these host names and pages are served.
     pub local_sites: Option<LocalSites>,
     /// The reverse proxies that may name their clients.

@@ -128,14 +128,14 @@ impl Servers {
         let any = SocketAddr::from(([127, 0, 0, 1], 0));
         let loopback = vec!["127.0.0.0/8".parse().expect("a network")];
         let networks = Networks::public_and(loopback);
-        let webhooks = WebhooksConfig::new(dir.path().join("webhooks"), networks.clone(), None)
-            .expect("the web's authorities");
+        let cas = tandem_tls::TrustedCas::none();
+        let webhooks = WebhooksConfig::new(dir.path().join("webhooks"), networks.clone(), &cas);
         let media = tandem_rtp_io::start(MediaConfig::default(), Arc::new(Silent));
         let (media, media_owner) = media.expect("the engine starts");
         let tasks = TaskGroup::current();
         let streams = Streams::new(
             StreamLimits::default(),
-            tandem_webhooks::http_client(networks.clone(), None).expect("the web's authorities"),
+            tandem_http_client::HttpClient::trusting(networks.clone(), &cas),
             SigningKeys::default(),
             Cluster::alone(rooms.clone()),
             media,
@@ -172,6 +172,7 @@ impl Servers {
                     aws: tandem_recorder::AwsEnvironment::default(),
                     bucket_location: None,
                     networks,
+                    cas,
                     sample_rate: None,
                     encrypts: false,
                     retention: None,

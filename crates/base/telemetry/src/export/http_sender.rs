@@ -56,6 +56,8 @@ impl HttpSender {
 #[async_trait::async_trait]
 impl opentelemetry_http::HttpClient for HttpSender {
     async fn send_bytes(&self, mut request: Request<Bytes>) -> Result<Response<Bytes>, HttpError> {
+        // The library names itself there.
+        request.headers_mut().remove(http::header::USER_AGENT);
         request.headers_mut().extend(self.headers.clone());
         // The library would report only "network error", also for a certificate that is not trusted.
         let response = self.send(request).await;

@@ -16,7 +16,7 @@ use opentelemetry_otlp::{
 };
 use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::trace::SdkTracerProvider;
-use tandem_http_client::OperatorConnector;
+use tandem_http_client::{OperatorConnector, USER_AGENT};
 use tonic::metadata::MetadataMap;
 use tonic::transport::{Channel, Endpoint};
 
@@ -83,6 +83,7 @@ fn grpc_exporter(export: &TraceExport) -> Result<SpanExporter, ExportError> {
 /// Connects with the first export, so that a node also starts while its collector is away.
 fn channel(export: &TraceExport) -> Result<Channel, tonic::transport::Error> {
     let mut endpoint = Endpoint::from(export.url.clone())
+        .user_agent(USER_AGENT)?
         .connect_timeout(export.timeout)
         .http2_keep_alive_interval(PING_INTERVAL)
         .keep_alive_timeout(export.timeout)

@@ -10,7 +10,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
-use http::header::{HeaderValue, USER_AGENT};
 use http::uri::Authority;
 use http::{HeaderMap, Response, StatusCode};
 use tandem_http_client::{HttpClient, RequestError};
@@ -115,7 +114,7 @@ impl Callbacks {
     ///
     /// `timeout` runs from the signature to the end of the response. The body of a response has at most `max_body` octets. The request is traced as `span`.
     ///
-    /// `on_done` must not block. It runs on the runtime. It may still run just after the request was aborted.
+    /// `on_done` also gets the part of the body that has arrived, even if the request has failed. It must not block. It runs on the runtime. It may still run just after the request was aborted.
     pub fn send(
         &self,
         request: UnsignedRequest,
@@ -123,18 +122,21 @@ impl Callbacks {
         timeout: Duration,
         max_body: usize,
         span: Span,
-        on_done: impl FnOnce(Result<Response<Bytes>, CallbackError>) + Send + 'static,
+        on_done: impl FnOnce(Result<Response<Bytes>, CallbackError>, &[u8]) + Send + 'static,
     ) -> PendingCallback {
         let callbacks = self.clone();
         self.spawn("callback", async move {
-            let exchange =
-                callbacks.exchange(request, HeaderMap::new(), &signer, timeout, max_body);
-            on_done(
+            let mut received = Vec::new();
+            let result = {
+                let keep = |data: &[u8]| received.extend_from_slice(data);
+                let exchange =
+                    callbacks.exchange(request, HeaderMap::new(), &signer, timeout, max_body, keep);
                 traced(span, pin!(exchange), |result| {
                     result.as_ref().map(Response::status)
                 })
-                .await,
-            );
+                .await
+            };
+            on_done(result, &received);
         })
     }
 
@@ -155,17 +157,20 @@ impl Callbacks {
         signer: &Signer,
         timeout: Duration,
         max_body: usize,
+        mut on_data: impl FnMut(&[u8]) + Send,
     ) -> Result<Response<Bytes>, CallbackError> {
         let server = request.uri().authority().map_or("", Authority::as_str);
         let permit = self.0.requests.try_acquire(&signer.pool_owner(server));
         let _permit = permit.ok_or(CallbackError::Busy)?;
         let exchange = async {
             let mut request = signer.sign_request(request).await?;
-            let agent = HeaderValue::from_static(concat!("tandem/", env!("CARGO_PKG_VERSION")));
-            request.headers_mut().entry(USER_AGENT).or_insert(agent);
             request.headers_mut().extend(headers);
             spans::add_header(request.headers_mut());
-            Ok(self.0.http.fetch_page(request, max_body).await?)
+            Ok(self
+                .0
+                .http
+                .fetch_page(request, max_body, &mut on_data)
+                .await?)
         };
         tokio::time::timeout(timeout, exchange)
             .await

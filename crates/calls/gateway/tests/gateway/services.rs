@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use tandem_control_plane::ControlPlane;
 use tandem_failover_io::Replication;
-use tandem_gateway::{Callbacks, DestinationGuard, Services};
+use tandem_gateway::{Callbacks, DestinationGuard, FinalCallbacks, Services};
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
 use tandem_outbound::{Outbound, Ringer};
@@ -18,7 +18,16 @@ use tandem_sip_proto::RefusedNetworks;
 use tandem_streams::{StreamLimits, Streams};
 use tandem_tasks::TaskGroup;
 use tandem_usage::Usage;
+use tandem_webhooks::{Delivery, Receivers, Target, Webhooks, WebhooksConfig};
 use tokio::runtime::Runtime;
+
+struct NoReceivers;
+
+impl Receivers for NoReceivers {
+    fn target(&self, _: &Delivery) -> Result<Target, String> {
+        Err("these tests have no webhooks".to_owned())
+    }
+}
 
 /// Starts the services that tests do not set up by themselves. Their files go into `dir`.
 pub(crate) fn start(
@@ -31,8 +40,10 @@ pub(crate) fn start(
     tasks: &TaskGroup,
 ) -> Services {
     let http = || {
-        let http = tandem_webhooks::http_client(Networks::public_and(Vec::new()), None);
-        http.expect("the public authorities")
+        tandem_http_client::HttpClient::trusting(
+            Networks::public_and(Vec::new()),
+            &tandem_tls::TrustedCas::none(),
+        )
     };
     let streams = Streams::new(
         StreamLimits::default(),
@@ -53,7 +64,24 @@ pub(crate) fn start(
         Arc::new(()),
         tasks,
     ));
+    let capture = tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default());
+    let webhooks = runtime.block_on(async {
+        let networks = Networks::public_and(Vec::new());
+        let config = WebhooksConfig::new(
+            dir.join("webhooks"),
+            networks,
+            &tandem_tls::TrustedCas::none(),
+        );
+        let opened = Webhooks::open(config, Arc::new(NoReceivers)).await;
+        opened.expect("a journal").0
+    });
     Services {
+        final_callbacks: FinalCallbacks::start(
+            webhooks,
+            callbacks.clone(),
+            plane.clone(),
+            capture.clone(),
+        ),
         guard: DestinationGuard::new(plane.clone(), RefusedNetworks::default(), Vec::new()),
         prompts: tandem_prompts::Prompts::new(
             callbacks.http().clone(),
@@ -65,7 +93,7 @@ pub(crate) fn start(
         recordings: None,
         callbacks,
         streams,
-        capture: tandem_sip_trace::Capture::new(tandem_sip_trace::Bounds::default()),
+        capture,
         plane: plane.clone(),
         sip_relay: Arc::new(SipRelay::new(Arc::clone(&nodes), tasks)),
         ringer: Arc::new(Ringer::new(

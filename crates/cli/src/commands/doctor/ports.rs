@@ -7,9 +7,9 @@ use std::thread;
 use std::time::Duration;
 
 use http::Uri;
-use hyper_rustls::ConfigBuilderExt as _;
-use rustls::{ClientConfig, ClientConnection};
+use rustls::ClientConnection;
 use tandem_sip_io::Validity;
+use tandem_tls::TrustedCas;
 use tandem_wire::admin::{DiagnoseResponse, PublicPort};
 
 use super::phone::{Phone, connect_udp, exchange};
@@ -237,12 +237,7 @@ fn address(ip: IpAddr, port: &PublicPort) -> SocketAddr {
 }
 
 fn handshake(address: SocketAddr, name: &str) -> io::Result<Option<Validity>> {
-    let config =
-        ClientConfig::builder_with_provider(rustls::crypto::ring::default_provider().into())
-            .with_safe_default_protocol_versions()
-            .map_err(io::Error::other)?
-            .with_native_roots()?
-            .with_no_client_auth();
+    let config = TrustedCas::public().client_config();
     let name = name.to_owned().try_into().map_err(io::Error::other)?;
     let mut tls = ClientConnection::new(Arc::new(config), name).map_err(io::Error::other)?;
     let mut stream = TcpStream::connect_timeout(&address, TIMEOUT)?;

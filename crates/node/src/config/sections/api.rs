@@ -60,6 +60,13 @@ impl Api {
             local_address: http.local_listen,
             public_url: http.public_url.clone(),
             metrics_address: metrics.listen,
+            metrics_clients: tandem_limits::PrivateClients::new(
+                metrics
+                    .allowed_networks
+                    .iter()
+                    .map(|network| network.0.network())
+                    .collect(),
+            ),
             metrics_token: token.map(|token| token.reveal().to_owned()),
         }
     }

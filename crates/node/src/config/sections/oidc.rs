@@ -10,9 +10,9 @@ use smart_default::SmartDefault;
 use tandem_http_client::{HttpClient, Networks};
 use tandem_model::{ProjectId, Role};
 use tandem_oidc::{Issuer, Settings};
-use tandem_webhooks::CaError;
 
 use super::storage::Storage;
+use crate::config::cas::trusted_cas;
 use crate::config::duration::{Between, DAY, SECOND};
 use crate::config::syntax::parse_text;
 use crate::config::values::Secret;
@@ -64,6 +64,9 @@ pub struct Oidc {
     /// PEM file with the CAs of the provider's certificate; without it, the public ones.
     #[schemars(length(min = 1))]
     ca: Option<PathBuf>,
+    /// PEM file with private CAs that are trusted beside the public ones, or those in `ca`.
+    #[schemars(length(min = 1))]
+    extra_ca: Option<PathBuf>,
     /// The groups of each role. A person has the highest role of their groups, and without one cannot sign in.
     roles: GroupsByRole,
     /// The same for other projects, by their ids, as in `projects.p-k3x9.editor = ["ann-staff"]`.
@@ -134,10 +137,11 @@ impl Oidc {
     /// Returns the client that reaches the provider.
     ///
     /// # Errors
-    /// [`CaError`] if the file `oidc.ca` is unusable.
-    pub fn http_client(&self) -> Result<HttpClient, CaError> {
+    /// A file with CAs is unusable.
+    pub fn http_client(&self) -> anyhow::Result<HttpClient> {
+        let cas = trusted_cas("oidc", self.ca.as_deref(), self.extra_ca.as_deref())?;
         // The networks only bind the URLs of API clients, and these are the operator's.
-        tandem_webhooks::http_client(Networks::public_and(Vec::new()), self.ca.as_deref())
+        Ok(HttpClient::trusting(Networks::public_and(Vec::new()), &cas))
     }
 
     /// Whether any group has a role in any project.

@@ -11,9 +11,11 @@ use tandem_api::{CallLayout, RecordingsConfig};
 use tandem_http_client::Networks;
 use tandem_model::Region;
 use tandem_recorder::{Bucket, Format, PauseKeys, RecorderConfig, SampleRate};
+use tandem_tls::TrustedCas;
 
 use super::node::Node;
 use super::storage::Storage;
+use crate::config::cas::trusted_cas;
 use crate::config::duration::{Between, DAY};
 use crate::config::syntax::{parse_text, region_name};
 use crate::config::values::Secret;
@@ -59,18 +61,28 @@ pub struct Recordings {
     /// The URL under which clients reach the HTTP port, for links to recordings; by default its address.
     #[serde(deserialize_with = "public_url")]
     pub public_url: Option<String>,
+    /// PEM file with private CAs of buckets, and of WebSockets that receive tracks. They are trusted beside the public ones.
+    #[schemars(length(min = 1))]
+    pub extra_ca: Option<PathBuf>,
     /// A bucket that ended recordings move to.
     pub s3: Option<S3>,
 }
 
 impl Recordings {
     /// Returns the section in the form that the API takes. Buckets of API clients may be in `networks`.
-    #[must_use]
-    pub fn to_api(&self, node: &Node, storage: &Storage, networks: Networks) -> RecordingsConfig {
+    ///
+    /// # Errors
+    /// The file `extra_ca` is unusable.
+    pub fn to_api(
+        &self,
+        node: &Node,
+        storage: &Storage,
+        networks: Networks,
+    ) -> anyhow::Result<RecordingsConfig> {
         let location = self.s3.as_ref().and_then(|s3| s3.location.as_ref());
         let location = Region::try_new(location.unwrap_or(&node.region));
         let dir = self.dir.clone();
-        RecordingsConfig {
+        Ok(RecordingsConfig {
             recorder: RecorderConfig {
                 dir: dir.unwrap_or_else(|| storage.dir.join("recordings")),
                 index_dir: storage.recording_index(),
@@ -78,6 +90,7 @@ impl Recordings {
                 aws: tandem_recorder::AwsEnvironment::read(|name| std::env::var(name).ok()),
                 bucket_location: Some(location.expect("checked when it was read")),
                 networks,
+                cas: self.cas()?,
                 sample_rate: self.sample_rate,
                 encrypts: self.encrypt,
                 retention: Some(self.retention).filter(|time| !time.is_zero()),
@@ -89,7 +102,11 @@ impl Recordings {
             layout: self.layout,
             format: self.format,
             public_url: self.public_url.clone(),
-        }
+        })
+    }
+
+    pub(crate) fn cas(&self) -> anyhow::Result<TrustedCas> {
+        trusted_cas("recordings", None, self.extra_ca.as_deref())
     }
 }
 

@@ -23,8 +23,8 @@ pub struct Records {
     /// Directory of this node's database, and of the records that wait for PostgreSQL; by default `records` in `storage.dir`.
     #[schemars(length(min = 1))]
     pub dir: Option<PathBuf>,
-    /// One database for all nodes, such as `postgres://tandem:PASSWORD@db.example.com/tandem?sslmode=require`. Set the same
-    /// on all nodes. Without it, each node keeps its records in SQLite, and a second node keeps a copy.
+    /// One database for all nodes, such as `postgres://tandem:PASSWORD@db.example.com/tandem?sslmode=verify-full`, as for
+    /// `psql`. Set the same on all nodes. Without it, each node keeps its records in SQLite, and a second node keeps a copy.
     pub postgres_url: Option<Secret>,
     /// The `node.region` that PostgreSQL is in. Records of calls that are bound to regions go there only if this is one of
     /// them, and else stay on the nodes.
@@ -49,7 +49,7 @@ impl Records {
     /// Returns the section in the form that the store takes.
     ///
     /// # Errors
-    /// If `postgres_url` is malformed.
+    /// If `postgres_url` is malformed, or names a file that is unusable.
     pub fn to_store(
         &self,
         storage: &Storage,
@@ -58,7 +58,7 @@ impl Records {
     ) -> Result<StoreConfig, StoreError> {
         Ok(StoreConfig {
             dir: self.resolved_dir(storage),
-            postgres: self.postgres()?,
+            postgres: self.checked_postgres()?,
             retention: Retention {
                 calls: limits.call_retention,
                 traces: self.trace_retention,
@@ -74,6 +74,13 @@ impl Records {
         self.dir
             .clone()
             .unwrap_or_else(|| storage.dir.join("records"))
+    }
+
+    /// Like [`Self::postgres`], but also reads the certificates that the URL names.
+    pub(crate) fn checked_postgres(&self) -> Result<Option<PostgresConfig>, StoreError> {
+        let postgres = self.postgres()?;
+        postgres.iter().try_for_each(PostgresConfig::check_files)?;
+        Ok(postgres)
     }
 
     pub(crate) fn postgres(&self) -> Result<Option<PostgresConfig>, StoreError> {

@@ -1,12 +1,15 @@
 //! The section `[rooms]`.
 
+use std::path::PathBuf;
 use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use smart_default::SmartDefault;
 use tandem_livekit_client::ServerUrl;
+use tandem_tls::TrustedCas;
 
+use crate::config::cas::trusted_cas;
 use crate::config::duration::{Between, DAY, MINUTE, SECOND};
 use crate::config::syntax::{parse_text, region_name};
 use crate::config::values::Secret;
@@ -48,6 +51,9 @@ pub struct LiveKit {
     /// The URL that its clients use, such as `wss://livekit.example.com`.
     #[serde(deserialize_with = "server_url")]
     pub url: String,
+    /// PEM file with private CAs that are trusted beside the public ones.
+    #[schemars(length(min = 1))]
+    pub extra_ca: Option<PathBuf>,
     /// One of the server's API keys.
     #[schemars(length(min = 1))]
     pub api_key: String,
@@ -68,6 +74,16 @@ pub struct LiveKit {
     #[serde(with = "Between::<SECOND, { 10 * MINUTE }>")]
     #[default(Duration::from_secs(2))]
     pub agent_timeout: Duration,
+}
+
+impl LiveKit {
+    /// The CAs that may sign the server's certificate.
+    ///
+    /// # Errors
+    /// The file `extra_ca` is unusable.
+    pub fn cas(&self) -> anyhow::Result<TrustedCas> {
+        trusted_cas("rooms.livekit", None, self.extra_ca.as_deref())
+    }
 }
 
 fn server_url<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {

@@ -64,15 +64,18 @@ pub struct Grpc {
     pub tls: bool,
 }
 
-/// Access to `/metrics`. By default it is open, at the address of HTTP.
+/// Access to `/metrics`. By default it is at the address of HTTP, for private networks and for keys of the default project.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Metrics {
     /// Serves the metrics only at this address, without TLS.
     #[serde(deserialize_with = "metrics_address")]
     pub listen: Option<SocketAddr>,
-    /// Requires this bearer token.
+    /// Requires this bearer token or a key of the default project from every client, also in private networks.
     pub token: Option<Secret>,
+    /// Networks besides the private ones whose clients need no key. Not allowed together with `token`.
+    #[serde(deserialize_with = "distinct")]
+    pub allowed_networks: Vec<Network>,
 }
 
 fn metrics_address<'de, D: Deserializer<'de>>(

@@ -12,9 +12,11 @@ use tandem_api::LiveKitWebhooks;
 use tandem_http_client::{HttpClient, Networks};
 use tandem_model::WebhookUrl;
 use tandem_signing::SigningKeys;
-use tandem_webhooks::{CaError, RetryPolicy, WebhooksConfig};
+use tandem_tls::TrustedCas;
+use tandem_webhooks::{RetryPolicy, WebhooksConfig};
 
 use super::api::Api;
+use crate::config::cas::trusted_cas;
 use crate::config::duration::{Between, MINUTE, SECOND};
 use crate::config::syntax::{distinct, parse_text};
 use crate::config::values::Network;
@@ -49,6 +51,10 @@ pub struct Webhooks {
     /// CA that signs the certificates of the endpoints, in PEM; by default the public CAs.
     #[schemars(length(min = 1))]
     pub ca: Option<PathBuf>,
+    /// PEM file with private CAs that are trusted beside the public ones, or those in `ca`. Both settings also apply to
+    /// callbacks, media streams, sounds and speech servers.
+    #[schemars(length(min = 1))]
+    pub extra_ca: Option<PathBuf>,
     /// Networks besides the public ones that URLs of API clients may lead to: webhooks of VideoSDK's API, callbacks, media
     /// streams, and buckets in requests, tokens and rules. Anyone who may set such a URL can reach these networks through
     /// this node.
@@ -60,9 +66,9 @@ impl Webhooks {
     /// Returns the settings for delivery. Events are stored in the file `journal`.
     ///
     /// # Errors
-    /// [`CaError`] if the file `webhooks.ca` is unusable.
-    pub fn delivery(&self, journal: PathBuf) -> Result<WebhooksConfig, CaError> {
-        let mut config = WebhooksConfig::new(journal, self.networks(), self.ca.as_deref())?;
+    /// A file with CAs is unusable.
+    pub fn delivery(&self, journal: PathBuf) -> anyhow::Result<WebhooksConfig> {
+        let mut config = WebhooksConfig::new(journal, self.networks(), &self.cas()?);
         config.retries.attempts = self.attempts;
         config.retries.timeout = self.timeout;
         Ok(config)
@@ -71,9 +77,13 @@ impl Webhooks {
     /// Returns a client for callbacks and media streams, which follow the rules of webhooks.
     ///
     /// # Errors
-    /// [`CaError`] if the file `webhooks.ca` is unusable.
-    pub fn http_client(&self) -> Result<HttpClient, CaError> {
-        tandem_webhooks::http_client(self.networks(), self.ca.as_deref())
+    /// A file with CAs is unusable.
+    pub fn http_client(&self) -> anyhow::Result<HttpClient> {
+        Ok(HttpClient::trusting(self.networks(), &self.cas()?))
+    }
+
+    fn cas(&self) -> anyhow::Result<TrustedCas> {
+        trusted_cas("webhooks", self.ca.as_deref(), self.extra_ca.as_deref())
     }
 
     /// Returns the keys that sign callbacks and the requests of media streams.
@@ -118,9 +128,21 @@ pub struct ReceiverUrl(WebhookUrl);
 impl ReceiverUrl {
     /// Whether the server runs on this node's machine.
     pub(in crate::config) fn is_loopback(&self) -> bool {
-        let uri: http::Uri = self.0.as_str().parse().unwrap_or_default();
-        let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
+        let host = self.host();
         host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+    }
+
+    /// Whether the server is OpenAI's own, and not another one with its API.
+    pub(in crate::config) fn is_openai(&self) -> bool {
+        tandem_speech_api::openai::is_host(&self.host())
+    }
+
+    fn host(&self) -> String {
+        let uri: http::Uri = self.0.as_str().parse().unwrap_or_default();
+        uri.host()
+            .unwrap_or_default()
+            .trim_matches(['[', ']'])
+            .to_owned()
     }
 }
 

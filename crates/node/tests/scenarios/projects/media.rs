@@ -211,7 +211,7 @@ fn serve_once() -> CallbackUrl {
 #[tokio::test]
 async fn played_file_is_cached_for_its_project_only() {
     let networks = Networks::public_and(vec!["127.0.0.0/8".parse().expect("a network")]);
-    let http = tandem_webhooks::http_client(networks, None).expect("a client");
+    let http = tandem_http_client::HttpClient::trusting(networks, &tandem_tls::TrustedCas::none());
     let tasks = tandem_tasks::TaskGroup::current();
     let prompts = Prompts::new(Arc::new(http), Voices::default(), 1, &tasks);
     let url = serve_once();

@@ -4,6 +4,9 @@
 mod damaged;
 mod postgres;
 mod postgres_hosts;
+mod postgres_tls;
+mod postgres_url;
+mod postgres_verifier;
 mod sqlite;
 
 use std::sync::Arc;
@@ -14,6 +17,7 @@ use tandem_model::Timestamp;
 pub(crate) use self::damaged::{DamagedFile, Rows, copy_table, replace_rows};
 pub(crate) use self::postgres::{Postgres, Server};
 pub(crate) use self::postgres_hosts::PostgresHosts;
+pub(crate) use self::postgres_url::PostgresUrl;
 pub(crate) use self::sqlite::{Sqlite, check_space, empty_write_ahead_log, remove_file};
 use crate::StoreError;
 

@@ -7,6 +7,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use rand::seq::SliceRandom as _;
+use rustls::pki_types::ServerName;
 use tandem_dns::{first_success, lookup_host};
 use tandem_tasks::lock;
 use tokio::task::JoinSet;
@@ -15,6 +16,8 @@ use tokio_postgres::config::{Host, LoadBalanceHosts, SslMode, TargetSessionAttrs
 use tokio_postgres::{Client, Config, NoTls};
 use tokio_postgres_rustls::MakeRustlsConnect;
 
+use super::postgres_tls::{Tls, TlsOptions, explain};
+use super::postgres_url::PostgresUrl;
 use crate::StoreError;
 
 /// How long the login at one address may take, unless the URL has `connect_timeout`. With TLS and a password it needs six
@@ -50,6 +53,7 @@ pub(super) struct Session {
 /// The hosts of a URL. All connections of a node share them, so that each begins where the last login has succeeded.
 pub(crate) struct PostgresHosts {
     config: Config,
+    tls: TlsOptions,
     last_good: Mutex<Option<Endpoint>>,
 }
 
@@ -58,9 +62,10 @@ pub(super) fn no_answer() -> StoreError {
 }
 
 impl PostgresHosts {
-    pub(crate) fn new(config: Config) -> Self {
+    pub(crate) fn new(url: PostgresUrl) -> Self {
         Self {
-            config,
+            config: url.config,
+            tls: url.tls,
             last_good: Mutex::default(),
         }
     }
@@ -72,12 +77,16 @@ impl PostgresHosts {
 
     pub(super) async fn log_in(&self) -> Result<Session, StoreError> {
         let count = self.host_count()?;
-        let tls = self.tls()?;
+        // The files are read for each login, so a renewed certificate needs no restart.
+        let tls = self
+            .tls
+            .read_files()
+            .map_err(|error| StoreError::Other(error.to_string()))?;
         let mut hosts = Vec::from_iter(0..count);
         self.prefer(&mut hosts, |host, good| *host == good.host);
         let mut attempts = Vec::new();
         for host in &hosts {
-            attempts.push(self.log_in_at_host(*host, tls.as_ref()));
+            attempts.push(self.log_in_at_host(*host, &tls));
         }
         let session = first_success(attempts, ATTEMPT_DELAY)
             .await
@@ -86,17 +95,13 @@ impl PostgresHosts {
         Ok(session)
     }
 
-    async fn log_in_at_host(
-        &self,
-        host: usize,
-        tls: Option<&MakeRustlsConnect>,
-    ) -> Result<Session, StoreError> {
+    async fn log_in_at_host(&self, host: usize, tls: &Tls) -> Result<Session, StoreError> {
         let mut endpoints = self.endpoints(host).await?;
         self.prefer(&mut endpoints, |endpoint, good| *endpoint == good);
         let has_choice = self.config.get_hosts().len() > 1 || endpoints.len() > 1;
         let mut attempts = Vec::new();
         for endpoint in endpoints.into_iter().take(MAX_ADDRESSES) {
-            let login = log_in(self.config_for(endpoint, has_choice), endpoint, tls);
+            let login = self.log_in_at(endpoint, has_choice, tls);
             attempts.push(async {
                 timeout(self.time_limit(), login)
                     .await
@@ -112,6 +117,40 @@ impl PostgresHosts {
                     .find(|error| *error != no_answer())
                     .unwrap_or_else(no_answer)
             })
+    }
+
+    async fn log_in_at(
+        &self,
+        endpoint: Endpoint,
+        has_choice: bool,
+        tls: &Tls,
+    ) -> Result<Session, StoreError> {
+        let mut config = self.config_for(endpoint, has_choice);
+        // libpq ignores `sslmode` for a Unix socket.
+        let Some(address) = endpoint.address else {
+            return Ok(log_in(config.ssl_mode(SslMode::Disable), endpoint, None).await?);
+        };
+        let connector = match &self.config.get_hosts()[endpoint.host] {
+            Host::Tcp(name) => tls.connector(name),
+            Host::Unix(_) => tls.connector(&address.to_string()),
+        };
+        config.ssl_mode(tls.mode.first_attempt());
+        let error = match log_in(&config, endpoint, Some(&connector)).await {
+            Ok(session) => return Ok(session),
+            Err(error) => error,
+        };
+        let second = tls.mode.second_attempt(&error);
+        let error = explain(error);
+        let Some(second) = second else {
+            return Err(error);
+        };
+        let session = log_in(config.ssl_mode(second), endpoint, Some(&connector))
+            .await
+            .map_err(|next| failure_of_both(&error, explain(next)))?;
+        if second == SslMode::Disable {
+            tracing::warn!(%error, "records go to PostgreSQL without TLS, as sslmode=prefer allows");
+        }
+        Ok(session)
     }
 
     async fn endpoints(&self, host: usize) -> Result<Vec<Endpoint>, StoreError> {
@@ -158,24 +197,18 @@ impl PostgresHosts {
         *self.config.get_connect_timeout().unwrap_or(&LOGIN_TIMEOUT)
     }
 
-    fn tls(&self) -> Result<Option<MakeRustlsConnect>, StoreError> {
-        if self.config.get_ssl_mode() == SslMode::Disable {
-            return Ok(None);
-        }
-        let (tls, _unreadable) = MakeRustlsConnect::with_native_certs().map_err(|_| {
-            StoreError::Other("no certificate authority was found: set SSL_CERT_FILE".to_owned())
-        })?;
-        Ok(Some(tls))
-    }
-
     /// The URL's settings with only this server. The library cannot remove a host, so all else is copied.
     fn config_for(&self, endpoint: Endpoint, has_choice: bool) -> Config {
         let all = &self.config;
         let mut one = Config::new();
-        // The name stays beside the address, because the certificate must have it.
-        match &all.get_hosts()[endpoint.host] {
-            Host::Tcp(name) => one.host(name),
-            Host::Unix(folder) => one.host_path(folder),
+        // The name stays beside the address, because some hosted databases route by SNI. rustls takes only valid ones.
+        match (&all.get_hosts()[endpoint.host], endpoint.address) {
+            (Host::Tcp(name), Some(address)) if ServerName::try_from(name.as_str()).is_err() => {
+                one.host(address.to_string())
+            }
+            (Host::Tcp(name), _) => one.host(name),
+            (Host::Unix(_), Some(address)) => one.host(address.to_string()),
+            (Host::Unix(folder), None) => one.host_path(folder),
         };
         if let Some(address) = endpoint.address {
             one.hostaddr(address);
@@ -215,8 +248,7 @@ fn copy_login(from: &Config, to: &mut Config) {
     if let Some(name) = from.get_application_name() {
         to.application_name(name);
     }
-    to.ssl_mode(from.get_ssl_mode())
-        .ssl_negotiation(from.get_ssl_negotiation())
+    to.ssl_negotiation(from.get_ssl_negotiation())
         .channel_binding(from.get_channel_binding());
 }
 
@@ -233,10 +265,10 @@ fn copy_keepalives(from: &Config, to: &mut Config) {
 }
 
 async fn log_in(
-    config: Config,
+    config: &Config,
     endpoint: Endpoint,
     tls: Option<&MakeRustlsConnect>,
-) -> Result<Session, StoreError> {
+) -> Result<Session, tokio_postgres::Error> {
     let mut task = JoinSet::new();
     // An error of the connection reaches the client's next request too.
     let client = if let Some(tls) = tls {
@@ -253,6 +285,13 @@ async fn log_in(
         endpoint,
         _task: task,
     })
+}
+
+fn failure_of_both(first: &StoreError, second: StoreError) -> StoreError {
+    if *first == second {
+        return second;
+    }
+    StoreError::Other(format!("{first}; then {second}"))
 }
 
 /// Names the hosts by their position, because the API's clients see this text.

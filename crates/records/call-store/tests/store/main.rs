@@ -15,5 +15,6 @@ mod records;
 mod rules;
 mod search;
 mod shared;
+mod ssl_modes;
 mod support;
 mod traces;

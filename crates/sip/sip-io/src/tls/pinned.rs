@@ -2,19 +2,16 @@
 //!
 //! webpki refuses many of these: they are marked as a CA, have their name only in the CN, or are X.509 version 1.
 
-use std::net::IpAddr;
 use std::time::{Duration, UNIX_EPOCH};
 
-use rustls::client::danger::HandshakeSignatureValid;
-use rustls::crypto::WebPkiSupportedAlgorithms;
+use rustls::CertificateError;
 use rustls::pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
-use rustls::{CertificateError, DigitallySignedStruct, Error};
-use webpki::RawPublicKeyEntity;
+use tandem_tls::{covers, ip_address};
 use x509_parser::certificate::X509Certificate;
 use x509_parser::extensions::GeneralName;
 
 use super::Validity;
-use super::names::{covers, sip_domain};
+use super::names::sip_domain;
 
 /// The setting that names a file of trusted certificates.
 #[derive(Clone, Copy, Debug)]
@@ -63,28 +60,6 @@ impl PinnedCertificate {
         } else {
             Err(CertificateError::NotValidForName)
         }
-    }
-
-    /// rustls can verify a signature with a bare key only for TLS 1.3. In TLS 1.2, a scheme may stand for several curves.
-    pub(super) fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        signed: &DigitallySignedStruct,
-        algorithms: &WebPkiSupportedAlgorithms,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        let key =
-            RawPublicKeyEntity::try_from(&self.key).map_err(|_| CertificateError::BadEncoding)?;
-        algorithms
-            .mapping
-            .iter()
-            .filter(|(scheme, _)| *scheme == signed.scheme)
-            .flat_map(|(_, algorithms)| *algorithms)
-            .find_map(|algorithm| {
-                key.verify_signature(*algorithm, message, signed.signature())
-                    .ok()
-            })
-            .map(|()| HandshakeSignatureValid::assertion())
-            .ok_or(CertificateError::BadSignature.into())
     }
 }
 
@@ -146,16 +121,9 @@ fn names(certificate: &X509Certificate<'_>) -> Vec<String> {
         .filter_map(|name| match name {
             GeneralName::DNSName(name) => Some((*name).to_owned()),
             GeneralName::URI(uri) => sip_domain(uri),
-            GeneralName::IPAddress(octets) => address(octets).map(|ip| ip.to_string()),
+            GeneralName::IPAddress(octets) => ip_address(octets).map(|ip| ip.to_string()),
             _ => None,
         })
         .chain(common_names)
         .collect()
-}
-
-fn address(octets: &[u8]) -> Option<IpAddr> {
-    <[u8; 4]>::try_from(octets)
-        .map(IpAddr::from)
-        .or_else(|_| <[u8; 16]>::try_from(octets).map(IpAddr::from))
-        .ok()
 }

@@ -7,6 +7,7 @@ use rustls::crypto::{
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+use tandem_tls::{TrustedCas, verify_tls12_signature_with_raw_key};
 use webpki::EndEntityCert;
 
 use super::names::sip_domain;
@@ -35,7 +36,7 @@ impl DomainVerifier {
 
     pub(super) fn trust_public_cas(&mut self) {
         self.roots
-            .extend(webpki_roots::TLS_SERVER_ROOTS.iter().cloned());
+            .extend(TrustedCas::public().roots().roots.iter().cloned());
     }
 
     /// Trusts a certificate itself, and those that it signs if it is a CA.
@@ -97,7 +98,9 @@ impl ServerCertVerifier for DomainVerifier {
         signed: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         match self.pinned(cert) {
-            Some(pinned) => pinned.verify_tls12_signature(message, signed, &self.algorithms),
+            Some(pinned) => {
+                verify_tls12_signature_with_raw_key(message, &pinned.key, signed, &self.algorithms)
+            }
             None => verify_tls12_signature(message, cert, signed, &self.algorithms),
         }
     }
