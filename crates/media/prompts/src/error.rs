@@ -14,6 +14,9 @@ pub enum PromptError {
     /// The server has responded with an error, or has redirected too often.
     #[error("the server has responded with {0}")]
     Status(StatusCode),
+    /// The speech server does not offer the model.
+    #[error("the server has rejected the model with {0}")]
+    ModelRejected(StatusCode),
     /// The request cannot be written, as for a redirection to another scheme.
     #[error("the URL or a header field is not valid for HTTP")]
     InvalidRequest,
@@ -39,7 +42,7 @@ impl PromptError {
     pub fn describe(&self, step: &mut ApplicationStep) {
         let error = match self {
             Self::Request(error) => error.step_error(),
-            Self::Status(status) => {
+            Self::Status(status) | Self::ModelRejected(status) => {
                 step.status = Some(status.as_u16());
                 StepError::Status
             }

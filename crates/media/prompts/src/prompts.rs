@@ -7,7 +7,6 @@ use bytes::Bytes;
 use futures::future::try_join_all;
 use moka::future::Cache;
 use tandem_audio::Sound;
-use tandem_health::{Check, Incident};
 use tandem_http_client::HttpClient;
 use tandem_model::{CallbackUrl, PoolOwner, ProjectId, ReasonCode, Residency};
 use tandem_pools::{Pool, PoolKind, Turns};
@@ -233,7 +232,7 @@ impl Prompts {
             let meter = Arc::clone(meter);
             let request = async move {
                 let wav = service.request(&text, rate, &http).await?;
-                speech_server(&service).resolve();
+                service.report_success();
                 meter.count(text.chars().count());
                 Ok((wav, permit))
             };
@@ -246,7 +245,7 @@ impl Prompts {
             Err(PromptError::NoTurn) => Err(ReasonCode::SpeechBusy),
             Err(error) => {
                 tracing::warn!(url = ?service.url, voice = %service.voice, %error, "the speech service has failed");
-                speech_server(service).raise(format_args!("the speech server has failed: {error}"));
+                service.report_failure(&error);
                 Err(ReasonCode::SpeechFailed)
             }
         }
@@ -303,12 +302,6 @@ impl Prompts {
         let sound = self.0.sounds.get(file.sound).await?;
         Some((file, sound))
     }
-}
-
-fn speech_server(service: &SpeechService) -> Incident<'_> {
-    Incident::new(Check::ServerFailing, service.url.as_str()).with_remedy(
-        "Check that the servers in speech.url and speech.voices run, and their api_key and voice.",
-    )
 }
 
 async fn within<T>(

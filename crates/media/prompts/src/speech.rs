@@ -4,8 +4,10 @@ use bytes::Bytes;
 use http::Request;
 use http::header::{AUTHORIZATION, CONTENT_TYPE};
 use serde_json::json;
-use tandem_http_client::{ChosenBy, HttpClient};
+use tandem_health::{Check, Incident};
+use tandem_http_client::HttpClient;
 use tandem_model::{Region, WebhookUrl};
+use tandem_speech_api::rejects_model;
 use tandem_ssml::NORMAL_RATE;
 
 use crate::PromptError;
@@ -18,6 +20,8 @@ pub struct SpeechService {
     pub url: WebhookUrl,
     /// The field `model`.
     pub model: String,
+    /// The setting that changes `model`, for errors.
+    pub model_setting: String,
     /// The field `voice`.
     pub voice: String,
     /// The bearer token, if the server needs one.
@@ -48,12 +52,47 @@ impl SpeechService {
             request = request.header(AUTHORIZATION, format!("Bearer {key}"));
         }
         let request = request.body(body.to_string().into())?;
-        let response = http
-            .fetch(request, ChosenBy::Operator, MAX_FILE_LEN)
-            .await?;
-        if !response.status().is_success() {
-            return Err(PromptError::Status(response.status()));
+        let response = http.fetch_with_errors(request, MAX_FILE_LEN).await?;
+        let status = response.status();
+        if rejects_model(status.as_u16(), response.body(), &self.model) {
+            return Err(PromptError::ModelRejected(status));
+        }
+        if !status.is_success() {
+            return Err(PromptError::Status(status));
         }
         Ok(response.into_body())
+    }
+
+    /// Ends the health problems of the server and of the model.
+    pub(crate) fn report_success(&self) {
+        for source in [self.url.as_str(), &self.model_source()] {
+            Incident::new(Check::ServerFailing, source).resolve();
+        }
+    }
+
+    /// Raises a health problem with the remedy for this error.
+    pub(crate) fn report_failure(&self, error: &PromptError) {
+        let Self {
+            url,
+            model,
+            model_setting,
+            ..
+        } = self;
+        if let PromptError::ModelRejected(status) = error {
+            Incident::new(Check::ServerFailing, &self.model_source())
+                .with_remedy(&format!("Set {model_setting} to a model that the server offers, or use another server."))
+                .raise(format_args!("the speech server has rejected the model {model:?} with {status}: see {model_setting}"));
+        } else {
+            Incident::new(Check::ServerFailing, url.as_str())
+                .with_remedy(&format!(
+                    "Check that the servers in speech.url and speech.voices run, their api_key and voice, and {model_setting}."
+                ))
+                .raise(format_args!("the speech server has failed: {error}"));
+        }
+    }
+
+    /// A model has its own problem, so that a working model at the same server does not end it.
+    fn model_source(&self) -> String {
+        format!("{} {}", self.url.as_str(), self.model)
     }
 }

@@ -40,6 +40,16 @@ pub enum TranscriptionError {
         /// The pause that the server has asked for.
         retry_after: Option<Duration>,
     },
+    /// The server does not offer the model.
+    #[error(
+        "the speech recogniser has rejected the model {model:?} with {status}: see transcription.model"
+    )]
+    ModelRejected {
+        /// The response's status.
+        status: StatusCode,
+        /// The model of the request.
+        model: String,
+    },
     /// The status is another one than 2xx.
     #[error("the speech recogniser has responded with {0}")]
     Status(StatusCode),
@@ -71,6 +81,7 @@ impl TranscriptionError {
             Self::InvalidSettings
             | Self::Request(_)
             | Self::Overloaded { .. }
+            | Self::ModelRejected { .. }
             | Self::Status(_)
             | Self::InvalidResponse
             | Self::TooLong(_) => ReasonCode::TranscriptionFailed,
@@ -85,6 +96,7 @@ impl TranscriptionError {
                 | Self::InvalidSettings
                 | Self::Request(_)
                 | Self::Overloaded { .. }
+                | Self::ModelRejected { .. }
                 | Self::Status(_)
                 | Self::InvalidResponse
         )
@@ -98,7 +110,9 @@ impl TranscriptionError {
             Self::Busy => StepError::Busy,
             Self::Timeout(_) | Self::Stopping => StepError::Timeout,
             Self::Request(error) => error.step_error(),
-            Self::Overloaded { .. } | Self::Status(_) => StepError::Status,
+            Self::Overloaded { .. } | Self::ModelRejected { .. } | Self::Status(_) => {
+                StepError::Status
+            }
             Self::TooLong(_) => StepError::TooLong,
             Self::NotConfigured
             | Self::InvalidSettings

@@ -1,6 +1,7 @@
 //! Reads the recogniser's JSON.
 
 use serde::Deserialize;
+use serde_json::Value;
 use tandem_model::Transcript;
 
 use crate::TranscriptionError;
@@ -15,11 +16,29 @@ const HALLUCINATIONS: [&str; 6] = [
     "the end",
 ];
 
-/// The formats `json` and `verbose_json`. Only the latter has segments.
+/// The formats `json` and `verbose_json`. Only the former has `logprobs`, and only the latter has segments.
 #[derive(Deserialize)]
 struct Response {
     text: String,
     segments: Option<Vec<Segment>>,
+    /// Untyped, so that a server with another form of this field still delivers its text.
+    #[serde(default)]
+    logprobs: Value,
+}
+
+impl Response {
+    /// The mean over all tokens, like [`Segment::avg_logprob`], so that one threshold suits all models.
+    fn mean_logprob(&self) -> Option<f32> {
+        let (sum, count) = self
+            .logprobs
+            .as_array()?
+            .iter()
+            .filter_map(|token| f32::deserialize(token.get("logprob")?).ok())
+            .fold((0.0, 0.0), |(sum, count), logprob| {
+                (sum + logprob, count + 1.0)
+            });
+        (count > 0.0).then(|| sum / count)
+    }
 }
 
 #[derive(Deserialize)]
@@ -46,6 +65,7 @@ pub fn parse_response(body: &[u8]) -> Result<Option<Transcript>, TranscriptionEr
         .flatten()
         .filter_map(|segment| segment.avg_logprob)
         .reduce(f32::min)
+        .or_else(|| response.mean_logprob())
         .map(f32::exp);
     Ok(plain
         .contains(char::is_alphanumeric)
@@ -132,6 +152,23 @@ mod tests {
             br#"{"text": "Yes", "segments": [{"avg_logprob": -0.1}, {"avg_logprob": -0.693}, {}]}"#;
         let transcript = parse_response(body).unwrap().unwrap();
         assert!((transcript.confidence().unwrap() - 0.5).abs() < 0.01);
+    }
+
+    #[test]
+    fn confidence_from_the_tokens() {
+        for (logprobs, expected) in [
+            (
+                json!([{"logprob": 0}, {"logprob": -1.386}, {}]),
+                Some("0.50"),
+            ),
+            (json!([]), None),
+            (json!({"content": [-0.1]}), None),
+        ] {
+            let body = json!({"text": "Yes", "logprobs": logprobs}).to_string();
+            let transcript = parse_response(body.as_bytes()).unwrap().unwrap();
+            let confidence = transcript.confidence().map(|value| format!("{value:.2}"));
+            assert_eq!(confidence.as_deref(), expected, "{logprobs}");
+        }
     }
 
     #[test]

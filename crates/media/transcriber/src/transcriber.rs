@@ -185,7 +185,12 @@ impl Shared {
     async fn transcribe_utterance(self: &Arc<Self>, request: TranscriptionRequest<'_>) -> Outcome {
         self.check(request.residency, &**request.meter)?;
         let deadline = Instant::now() + self.recogniser.timeout;
-        let form = Form::new(request.language, request.hints);
+        let form = Form::new(
+            &self.recogniser.model,
+            request.language,
+            request.hints,
+            self.recogniser.reports_confidence,
+        );
         let upload = self.recogniser.request(form, &request.to_wav())?;
         let mut retries = Retries::new(UTTERANCE_RETRY_PAUSES, deadline);
         loop {
@@ -205,12 +210,14 @@ impl Shared {
     ) -> Outcome {
         let turn = busy_after(deadline, self.turns.acquire(request.owner)).await?;
         let permit = busy_after(deadline, self.requests.acquire(request.owner)).await?;
-        let http = Arc::clone(&self.http);
+        let shared = Arc::clone(self);
         let meter = Arc::clone(request.meter);
         let length = request.length();
         let text = turn.run(async move {
             let _permit = permit;
-            send(upload, &http).await.inspect(|_| meter.count(length))
+            send(upload, &shared.recogniser.model, &shared.http)
+                .await
+                .inspect(|_| meter.count(length))
         });
         timeout_at(deadline, text)
             .await
@@ -293,11 +300,15 @@ impl PendingMessage {
         let mut retries = Retries::new(MESSAGE_RETRY_PAUSES, Instant::now() + limit);
         let text = async {
             let wav = read_wav.await.ok_or(TranscriptionError::NoRecording)?;
-            let upload = shared.recogniser.request(Form::new("", ""), &wav)?;
+            let model = &shared.recogniser.model;
+            // No callback has the confidence of a message, and its `logprobs` could exceed the limit of a response.
+            let upload = shared
+                .recogniser
+                .request(Form::new(model, "", "", false), &wav)?;
             // The request has a copy, and a message takes megabytes.
             drop(wav);
             loop {
-                match send(upload.clone(), &shared.http).await {
+                match send(upload.clone(), model, &shared.http).await {
                     Err(error) => retries.wait(error).await?,
                     text => return text.inspect(|_| meter.count(length)),
                 }
@@ -333,6 +344,9 @@ fn report(source: &'static str, outcome: &Outcome, began: Instant) {
     instruments::transcription(source, label, began.elapsed());
     match outcome {
         Ok(_) => RECOGNISER.resolve(),
+        Err(error @ TranscriptionError::ModelRejected { .. }) => RECOGNISER
+            .with_remedy("Set transcription.model to a model that the server offers.")
+            .raise(error),
         Err(error) if error.is_of_server() => RECOGNISER.raise(error),
         Err(_) => {}
     }

@@ -92,7 +92,7 @@ pub struct DevArgs {
     /// Recognise speech with the server at this URL, in the form of OpenAI's transcription API
     #[arg(long, value_name = "URL")]
     pub transcription_url: Option<ReceiverUrl>,
-    /// Ask that server for this model, in place of whisper-1
+    /// Ask that server for this model, in place of gpt-transcribe at OpenAI and whisper-1 elsewhere
     #[arg(long, value_name = "NAME", requires = "transcription_url")]
     pub transcription_model: Option<String>,
 }
@@ -147,9 +147,10 @@ impl DevArgs {
         }
         config.speech.url.clone_from(&self.speech_url);
         config.transcription.url.clone_from(&self.transcription_url);
-        if let Some(model) = &self.transcription_model {
-            config.transcription.model.clone_from(model);
-        }
+        config
+            .transcription
+            .model
+            .clone_from(&self.transcription_model);
         config.storage.dir.clone_from(&self.data_dir);
         config.checked()
     }

@@ -3,9 +3,10 @@
 use std::net::IpAddr;
 
 use tandem_control_plane::CallsWithoutTrunk;
+use tandem_speech_api::openai;
 use tandem_wire::admin::Finding;
 
-use super::sections::Role;
+use super::sections::{ReceiverUrl, Role};
 use super::{Config, DEV_TWILIO_SECRET};
 
 /// One captured token lets an attacker try shorter secrets offline. Most of those of `tandem dev` are shorter too.
@@ -26,9 +27,11 @@ pub fn warnings(config: &Config) -> Vec<Finding> {
         calls_without_trunk(config),
         floating_without_failover(config),
         advertised_floating_ip(config),
+        retired_transcription_model(config),
     ]
     .into_iter()
     .flatten()
+    .chain(retired_speech_models(config))
     .chain(unspecified_addresses(config))
     .chain(open_proxies(config));
     weak_secrets(config)
@@ -73,6 +76,53 @@ fn advertised_floating_ip(config: &Config) -> Option<String> {
         "sip.advertised_ip is the floating address {ip}, which only calls at that address use: remove the setting; behind \
          NAT, put the private address into sip.floating_ips, and {ip} into sip.floating_advertised_ips"
     ))
+}
+
+fn is_openai(url: Option<&ReceiverUrl>) -> bool {
+    url.is_some_and(ReceiverUrl::is_openai)
+}
+
+fn retired_transcription_model(config: &Config) -> Option<String> {
+    let section = &config.transcription;
+    let model = section.model.as_ref()?;
+    let date = openai::transcription_shutdown(model)?;
+    is_openai(section.url.as_ref()).then(|| {
+        format!(
+            "transcription.model is {model:?}, which OpenAI has retired with effect from {date}: set it to {:?}, or remove it",
+            openai::TRANSCRIPTION_MODEL
+        )
+    })
+}
+
+fn retired_speech_models(config: &Config) -> impl Iterator<Item = String> {
+    let speech = &config.speech;
+    let warning = move |section: &str, url: Option<&ReceiverUrl>, model: Option<&String>| {
+        // A value that the section leaves out comes from `[speech]`.
+        let [url_section, model_section] =
+            [url.is_some(), model.is_some()].map(|is_own| if is_own { section } else { "speech" });
+        is_openai(url.or(speech.url.as_ref())).then(|| {
+            format!(
+                "{model_section}.model is {:?}, but OpenAI has retired all models of its speech API with effect from {}, so \
+                 callers hear the built-in voice: set {url_section}.url to another server, such as a self-hosted one \
+                 (docs/applications/voices.md)",
+                model.unwrap_or(&speech.model),
+                openai::SPEECH_SHUTDOWN
+            )
+        })
+    };
+    let of_rows = speech
+        .voices
+        .iter()
+        .enumerate()
+        .filter(|(_, row)| row.url.is_some() || row.model.is_some())
+        .filter_map(move |(number, row)| {
+            warning(
+                &format!("speech.voices[{number}]"),
+                row.url.as_ref(),
+                row.model.as_ref(),
+            )
+        });
+    warning("speech", None, None).into_iter().chain(of_rows)
 }
 
 fn has_open_sip(config: &Config) -> bool {
@@ -228,6 +278,26 @@ mod tests {
                 "no peer can send",
             ),
             ("http.trusted_proxies = ['0.0.0.0/0']", "every address"),
+            (
+                "transcription = { url = 'https://api.openai.com/v1', model = 'whisper-1' }",
+                "set it to \"gpt-transcribe\"",
+            ),
+            (
+                "transcription = { url = 'https://eu.api.openai.com/v1', model = 'gpt-4o-mini-transcribe-2025-12-15' }",
+                "2027-02-26",
+            ),
+            (
+                "speech = { url = 'https://api.openai.com/v1', voices = [{ language = 'de', voice = 'x' }] }",
+                "speech.model is \"tts-1\"",
+            ),
+            (
+                "speech.voices = [{ language = 'de', voice = 'x', url = 'https://api.openai.com/v1' }]",
+                "set speech.voices[0].url to another server",
+            ),
+            (
+                "speech.voices = [{ language = 'de', voice = 'x', url = 'https://api.openai.com/v1', model = 'tts-1-hd' }]",
+                "speech.voices[0].model is \"tts-1-hd\"",
+            ),
         ] {
             let texts = texts(file);
             assert!(
@@ -242,6 +312,9 @@ mod tests {
         for file in [
             "",
             "api.keys.devkey = 'secret'",
+            "transcription.url = 'https://api.openai.com/v1'",
+            "transcription = { url = 'https://a.test/v1', model = 'whisper-1' }",
+            "speech = { url = 'https://a.test/v1', model = 'tts-1' }",
             "public.domain = 'a.example'",
         ] {
             assert!(texts(file).is_empty(), "{file}");

@@ -12,14 +12,16 @@ use super::ReceiverUrl;
 use crate::config::syntax::region_name;
 use crate::config::values::Secret;
 
+const MODEL_SETTING: &str = "speech.model";
+
 /// The voice of `<Say>` and of spoken announcements.
 #[derive(Clone, PartialEq, Eq, SmartDefault, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Speech {
-    /// A server in the form of OpenAI's speech API, such as `https://api.openai.com/v1/audio/speech`. Without it, and whenever it
+    /// A server in the form of OpenAI's speech API, such as `http://127.0.0.1:8099/v1/audio/speech`. Without it, and whenever it
     /// fails, the built-in English voice speaks.
     pub url: Option<ReceiverUrl>,
-    /// The model that the server is asked for.
+    /// The model that the server is asked for. Many self-hosted servers accept the default, which OpenAI itself has retired.
     #[default("tts-1")]
     pub model: String,
     /// The voice that the server is asked for.
@@ -71,6 +73,18 @@ pub struct SpeechVoice {
     pub location: Option<String>,
 }
 
+impl SpeechVoice {
+    /// The setting that changes the model of the entry with this index.
+    fn model_setting(&self, number: usize) -> String {
+        let own = format!("speech.voices[{number}].model");
+        match (&self.model, &self.url) {
+            (Some(_), _) => own,
+            (None, Some(_)) => format!("{own} or {MODEL_SETTING}"),
+            (None, None) => MODEL_SETTING.to_owned(),
+        }
+    }
+}
+
 impl Speech {
     /// Returns the voices of all servers. `assumed_location` gives the region of a server for which the settings name none.
     pub(in crate::config) fn voice_table<'a>(
@@ -82,11 +96,11 @@ impl Speech {
             voice: self.voice.clone(),
             ..SpeechVoice::default()
         };
-        let default = self.service(&default_row, &assumed_location);
+        let default = self.service(&default_row, MODEL_SETTING.to_owned(), &assumed_location);
         let mut table =
             Voices::new(default, parse(&self.language)).with_multilingual(self.multilingual);
-        for row in &self.voices {
-            if let Some(service) = self.service(row, &assumed_location) {
+        for (number, row) in self.voices.iter().enumerate() {
+            if let Some(service) = self.service(row, row.model_setting(number), &assumed_location) {
                 table.add(
                     parse(&row.language),
                     row.name.as_deref().map(VoiceName::new),
@@ -100,6 +114,7 @@ impl Speech {
     fn service<'a>(
         &self,
         row: &SpeechVoice,
+        model_setting: String,
         assumed_location: impl Fn(&ReceiverUrl) -> Option<&'a str>,
     ) -> Option<SpeechService> {
         let url = row.url.as_ref().or(self.url.as_ref())?;
@@ -114,6 +129,7 @@ impl Speech {
         Some(SpeechService {
             url: WebhookUrl::from(url.clone()),
             model: row.model.as_ref().unwrap_or(&self.model).clone(),
+            model_setting,
             voice: row.voice.clone(),
             api_key: row
                 .api_key
@@ -155,7 +171,7 @@ mod tests {
             speech
                 .voices
                 .iter()
-                .map(|row| speech.service(row, |_| None)?.api_key),
+                .map(|row| speech.service(row, String::new(), |_| None)?.api_key),
         );
 
         assert_eq!(

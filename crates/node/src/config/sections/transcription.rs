@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use smart_default::SmartDefault;
 use tandem_model::{Region, WebhookUrl};
+use tandem_speech_api::openai;
 use tandem_transcriber::Recogniser;
 
 use super::ReceiverUrl;
@@ -20,16 +21,17 @@ pub struct Transcription {
     /// A server in the form of OpenAI's transcription API, such as `https://api.openai.com/v1/audio/transcriptions`. Without
     /// it, calls that need one get the notice `transcription-not-configured`.
     pub url: Option<ReceiverUrl>,
-    /// The model that the server is asked for; empty to let the server choose.
-    #[default("whisper-1")]
-    pub model: String,
+    /// The model that the server is asked for; empty to let the server choose. By default `gpt-transcribe` at OpenAI's host,
+    /// and `whisper-1` at every other.
+    pub model: Option<String>,
     /// The bearer token for the server.
     pub api_key: Option<Secret>,
     /// The `node.region` that the server is in; by default this node's for a server on the loopback, and else none. Calls
     /// that are bound to regions are transcribed only if this is one of them.
     #[serde(deserialize_with = "region_name")]
     pub location: Option<String>,
-    /// Whether the server is asked for `verbose_json`, from which `Confidence` is computed. Not every model offers it.
+    /// Whether the server is asked for the probabilities from which `Confidence` is computed: `logprobs` for OpenAI's GPT
+    /// models, and else `verbose_json`. Not every server offers them.
     pub confidence: bool,
     /// Time that a caller waits for the server; after that, the call gets `transcription-timeout`. A recorded message may
     /// take its own length in addition.
@@ -54,9 +56,15 @@ impl Transcription {
         let url = self.url.clone()?;
         let assumed = url.is_loopback().then_some(node_region);
         let location = self.location.as_deref().or(assumed);
+        // Self-hosted servers know only the name that OpenAI retires.
+        let default_model = if url.is_openai() {
+            openai::TRANSCRIPTION_MODEL
+        } else {
+            "whisper-1"
+        };
         Some(Recogniser {
             url: WebhookUrl::from(url),
-            model: self.model.clone(),
+            model: self.model.as_deref().unwrap_or(default_model).to_owned(),
             api_key: self.api_key.as_ref().map(|key| key.reveal().to_owned()),
             location: location.and_then(|name| Region::try_new(name).ok()),
             reports_confidence: self.confidence,
@@ -70,6 +78,25 @@ impl Transcription {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn default_model_depends_on_the_host() {
+        for (url, model, expected) in [
+            ("https://api.openai.com/v1", None, "gpt-transcribe"),
+            ("https://eu.api.openai.com:443/v1", None, "gpt-transcribe"),
+            ("https://api.openai.com/v1", Some("whisper-1"), "whisper-1"),
+            ("https://a.test/api.openai.com", None, "whisper-1"),
+            ("http://127.0.0.1:8099/v1", Some(""), ""),
+        ] {
+            let section = Transcription {
+                url: url.parse().ok(),
+                model: model.map(str::to_owned),
+                ..Transcription::default()
+            };
+            let recogniser = section.recogniser("eu").expect("a URL");
+            assert_eq!(recogniser.model, expected, "{url}");
+        }
+    }
 
     #[test]
     fn only_a_local_server_has_the_region_of_its_node() {
