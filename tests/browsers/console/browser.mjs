@@ -81,7 +81,7 @@ export async function inspect(name) {
 async function findProblems() {
   const runOnly = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
   const {violations} = await axe.run({runOnly, resultTypes: ["violations"], preload: false});
-  const tooWide = [...document.querySelectorAll("html, .card, .diff, dialog")].filter(
+  const tooWide = [...document.querySelectorAll("html, .card, .table-responsive, .diff, dialog")].filter(
     (box) => box.scrollWidth > box.clientWidth,
   );
   return [

@@ -7,7 +7,21 @@ import {Badge, Brand, Button, Card, Empty, Field, Form} from "../shared/componen
 import {ThemeButton} from "../shared/theme";
 import {Keypad} from "./Keypad";
 import {PhoneSection} from "./PhoneSection";
-import {admitCallers, call, hangUp, isPhone, join, log, logLines, nameOf, participants, sendKey} from "./room";
+import {
+  admitCallers,
+  admittingRule,
+  call,
+  hangUp,
+  isPhone,
+  join,
+  leave,
+  log,
+  logLines,
+  nameOf,
+  participants,
+  sendKey,
+  stopAdmitting,
+} from "./room";
 
 const root = document.getElementById("app")!;
 const logFailure = (action: Promise<unknown>) => action.catch((error) => log(error.message));
@@ -47,13 +61,17 @@ function RoomCard() {
         >
           Mute
         </Button>
-        <Button icon={PhoneIncoming} onClick={() => logFailure(admitCallers())}>
+        <Button
+          icon={PhoneIncoming}
+          aria-pressed={Boolean(admittingRule.value)}
+          onClick={() => logFailure(admittingRule.value ? stopAdmitting() : admitCallers())}
+        >
           Let callers in
         </Button>
         <Button icon={PhoneOff} disabled={!participants.value.some(isPhone)} onClick={endCalls}>
           Hang up
         </Button>
-        <Button icon={LogOut} onClick={() => logFailure(room.disconnect())}>
+        <Button icon={LogOut} onClick={() => logFailure(leave())}>
           Leave
         </Button>
       </div>

@@ -7,7 +7,7 @@ export const token = (name: string, grants: Claims) => signToken("devkey", "secr
 /** Calls a method as an administrator of SIP, and of `room` if one is named. Throws `ApiError`. */
 export async function request<T>(method: string, body: object, room = "") {
   const grants = {sip: {admin: true, call: true}, video: {roomAdmin: true, room}};
-  return (await twirp<T>(token("page", grants), method, body)).message;
+  return (await twirp<T>(token("page", grants), method, body, {keepalive: true})).message;
 }
 
 export function requireSecureContext() {

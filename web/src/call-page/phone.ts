@@ -85,6 +85,11 @@ export class PhoneCall {
       advance("ended");
       agent.stop();
     };
+    // A node that has restarted cannot reach a browser, and waits for its re-INVITE.
+    agent.on(
+      "connected",
+      () => session.isEstablished() && session.renegotiate({rtcOfferConstraints: {iceRestart: true}}),
+    );
     session.on("sending", ({request}) => (sentCallId = request.getHeader("Call-ID")));
     session.on("progress", () => advance("ringing"));
     session.on("confirmed", () => advance("connected"));

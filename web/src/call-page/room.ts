@@ -1,6 +1,8 @@
 // The room of the call page.
 import {signal} from "@preact/signals";
 import type {ConnectionError, Participant, Room} from "livekit-client";
+import {abridged} from "../console/ui/format";
+import type {ApiError} from "../shared/twirp";
 import {request, requireSecureContext, token} from "./node";
 
 declare global {
@@ -13,6 +15,14 @@ const {ConnectionErrorReason, ParticipantKind, RoomEvent, Track} = LivekitClient
 /** The keys in the order of their event codes (RFC 4733 §3.2). */
 const KEY_CODES = "0123456789*#";
 const MAX_LOG_LINES = 200;
+const OWN_RULE = "Created by the call page, which deletes it again.";
+
+type Rule = {sip_dispatch_rule_id: string; name: string; metadata: string};
+
+/** The id of the rule that lets callers in. Empty without one. */
+export const admittingRule = signal("");
+/** The identities of the phones that this page has called. */
+const placedCalls = new Set<string>();
 
 /** The user first. Empty outside a room. */
 export const participants = signal<Participant[]>([]);
@@ -83,15 +93,50 @@ export async function join(name: string, identity: string) {
   await room.localParticipant.setMicrophoneEnabled(true);
 }
 
-/** Creates a dispatch rule, so that all inbound calls enter this room. */
+/** Creates a dispatch rule, so that inbound calls enter this room until the user leaves it. */
 export async function admitCallers() {
-  const rule = {dispatchRuleDirect: {roomName: room.name}};
-  await request("livekit.SIP/CreateSIPDispatchRule", {dispatch_rule: {name: `Room ${room.name}`, rule}});
-  log("Calls to this node now enter this room.");
+  const name = `Room ${room.name}`;
+  const {items} = await request<{items: Rule[]}>("livekit.SIP/ListSIPDispatchRule", {});
+  // A tab that has crashed may have left its rule behind.
+  const known = items.find((rule) => rule.name === name && rule.metadata === OWN_RULE);
+  const dispatch_rule = {name, metadata: OWN_RULE, rule: {dispatchRuleDirect: {roomName: room.name}}};
+  const created =
+    known ?? (await request<Rule>("livekit.SIP/CreateSIPDispatchRule", {dispatch_rule}).catch(explainConflict));
+  admittingRule.value = created.sip_dispatch_rule_id;
+  const others = items.filter((rule) => rule !== known).map((rule) => rule.name || rule.sip_dispatch_rule_id);
+  log(
+    others.length === 0
+      ? "Calls to this node now enter this room."
+      : `Only calls that no other rule takes now enter this room. These rules keep their calls: ${abridged(others, 5)}.`,
+  );
 }
+
+function explainConflict(error: ApiError): never {
+  if (!/conflict/i.test(error.message)) throw error;
+  throw new Error("Callers cannot enter this room, because another rule takes all calls. Change it in the console.");
+}
+
+export async function stopAdmitting() {
+  const sip_dispatch_rule_id = admittingRule.value;
+  if (!sip_dispatch_rule_id) return;
+  admittingRule.value = "";
+  await request("livekit.SIP/DeleteSIPDispatchRule", {sip_dispatch_rule_id});
+  log("Calls no longer enter this room.");
+}
+
+/** Removes this page's rule and ends the calls that it has placed. All requests start at once, for a tab that closes. */
+function cleanUp() {
+  const placed = participants.value.filter(({identity}) => placedCalls.has(identity));
+  placedCalls.clear();
+  return Promise.all([stopAdmitting(), ...placed.map(remove)]);
+}
+
+export const leave = () => cleanUp().finally(() => room.disconnect());
+addEventListener("pagehide", cleanUp);
 
 export async function call(number: string, server: string, name = number) {
   log(`Calling ${name}.`);
+  placedCalls.add(`phone-${number}`);
   await request(
     "livekit.SIP/CreateSIPParticipant",
     {
@@ -106,10 +151,9 @@ export async function call(number: string, server: string, name = number) {
   );
 }
 
-export async function hangUp() {
-  for (const {identity} of participants.value.filter(isPhone)) {
-    await request("livekit.RoomService/RemoveParticipant", {room: room.name, identity}, room.name);
-  }
-}
+const remove = ({identity}: Participant) =>
+  request("livekit.RoomService/RemoveParticipant", {room: room.name, identity}, room.name);
+
+export const hangUp = () => Promise.all(participants.value.filter(isPhone).map(remove));
 
 export const sendKey = (key: string) => room.localParticipant.publishDtmf(KEY_CODES.indexOf(key), key);

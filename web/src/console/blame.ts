@@ -15,10 +15,14 @@ const LABELS: Record<string, string> = {
   node: "Node failed",
 };
 
+/** The node takes the blame for these, although nothing in it has failed. */
+export const isDrained = (reason: string) => ["draining", "gateways-draining"].includes(reason);
+
 export const hasFailed = ({failure}: Judged) => Boolean(failure);
 
 /** Empty without a failure. */
-export const blameLabel = ({blame}: Judged) => LABELS[blame] ?? "";
+export const blameLabel = ({blame, failure}: Judged) =>
+  isDrained(failure) ? "Drained or stopped" : (LABELS[blame] ?? "");
 
 /** A caller's mistake needs no repair, and a call that went on after its failure is less urgent. */
 export function blameTone({blame, failure, reason}: Judged): Tone {

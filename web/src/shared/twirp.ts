@@ -15,6 +15,8 @@ export class ApiError extends Error {
 export interface RequestOptions {
   headers?: Record<string, string>;
   timeoutMs?: number;
+  /** Lets the request outlast its tab. */
+  keepalive?: boolean;
 }
 
 function disconnected(): never {
@@ -27,6 +29,7 @@ export function twirp<T>(token: string, method: string, body: object, options: R
     method: "POST",
     headers: {"Content-Type": "application/json", Authorization: `Bearer ${token}`, ...options.headers},
     body: JSON.stringify(body),
+    keepalive: options.keepalive,
   };
   return exchange<T>(`/twirp/${method}`, request, options.timeoutMs);
 }

@@ -15,8 +15,15 @@ const SETTLE_MS = 300;
 export const isPaused = signal(false);
 /** Counts the polls. Hidden tabs do not poll. */
 export const poll = signal(0);
-export const pollNow = () => void poll.value++;
-setInterval(() => document.hidden || pollNow(), POLL_INTERVAL_MS);
+setInterval(() => document.hidden || poll.value++, POLL_INTERVAL_MS);
+let unpausedUntil = 0;
+
+/** Shows the effect of the user's own action, also while updates are paused. */
+export function pollNow() {
+  // The effect may take a moment, as the end of a call does.
+  unpausedUntil = performance.now() + 2 * POLL_INTERVAL_MS;
+  poll.value++;
+}
 
 /** After a failure, `data` is the last result. */
 export interface Query<T> {
@@ -42,7 +49,7 @@ export function useQuery<T>(refresh: Refresh, load: () => Promise<T>, inputs: un
     const isDue = () =>
       ({
         always: true,
-        live: !isPaused.value,
+        live: !isPaused.value || performance.now() < unpausedUntil,
         slow: !isPaused.value && performance.now() - loadedAt >= SLOW_INTERVAL_MS,
         revision: loadedRevision !== revision.value,
         once: false,

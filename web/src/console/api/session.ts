@@ -5,6 +5,7 @@ import {ApiError, NODE_URL, exchange} from "../../shared/twirp";
 
 const TOKEN_KEY = "tandem.token";
 const HOLDER_KEY = "tandem.holder";
+const FOREIGN_LINK_KEY = "tandem.foreign-link";
 export const DEFAULT_PROJECT = "default";
 export const EXPIRED = "The token has expired.";
 
@@ -51,7 +52,7 @@ export const may = computed(() => permissions(claims.value, holder.value));
 
 export const includes = (role: Role, required: Role) => ROLES.indexOf(role) >= ROLES.indexOf(required);
 
-function permissions(claimed: Claims, {role, is_person, project, all_projects, manages_keys}: Holder) {
+function permissions(claimed: Claims, {role, is_person, project, projects, all_projects, manages_keys}: Holder) {
   const {sip, video} = is_person ? PERSON_GRANTS : claimed;
   const operate = Boolean(sip?.admin) && includes(role, "admin");
   const write = Boolean(sip?.admin) && includes(role, "editor");
@@ -59,6 +60,9 @@ function permissions(claimed: Claims, {role, is_person, project, all_projects, m
   return {
     read: Boolean(sip?.admin || sip?.read),
     readCluster: Boolean(sip?.admin || sip?.read) && project === DEFAULT_PROJECT,
+    /** See the cluster's warnings, also from within a customer's project. */
+    watchCluster:
+      Boolean(sip?.admin || sip?.read) && (all_projects || [project, ...projects].includes(DEFAULT_PROJECT)),
     hangUp: Boolean(sip?.admin) && includes(role, "application"),
     write,
     operate,
@@ -83,9 +87,26 @@ export function describeRefusal({message}: ApiError) {
 export const selectedProject = new URLSearchParams(location.search).get("project") ?? "";
 export const projectHeaders: Record<string, string> = selectedProject ? {"Tandem-Project": selectedProject} : {};
 
+/** Whether this tab has just left a link to a project that the user has no part in. */
+export const hasLeftForeignLink = sessionStorage.getItem(FOREIGN_LINK_KEY) !== null;
+sessionStorage.removeItem(FOREIGN_LINK_KEY);
+
+/** A link to a foreign project must not stop a sign-in, so the console then starts again in the token's own. */
 async function holderOf(candidate: string) {
-  const headers = {Authorization: `Bearer ${candidate}`, ...projectHeaders};
-  return (await exchange<Holder>("/v1/whoami", {headers})).message;
+  const ask = async (project: object) =>
+    (await exchange<Holder>("/v1/whoami", {headers: {Authorization: `Bearer ${candidate}`, ...project}})).message;
+  try {
+    return await ask(projectHeaders);
+  } catch (error) {
+    const {code, meta} = error as ApiError;
+    const isForeign = ["not_found", "permission_denied"].includes(code) && meta.reason !== "project-suspended";
+    if (!selectedProject || !isForeign) throw error;
+    sessionStorage.setItem(HOLDER_KEY, JSON.stringify(await ask({})));
+    sessionStorage.setItem(TOKEN_KEY, candidate);
+    sessionStorage.setItem(FOREIGN_LINK_KEY, "");
+    location.replace(projectUrl(""));
+    return new Promise<never>(() => {});
+  }
 }
 
 /**

@@ -12,6 +12,7 @@ import {link} from "../shell/location";
 import {Confirm, DialogButton} from "../ui/dialogs";
 import {Loaded, toast} from "../ui/feedback";
 import {saveFile} from "../ui/files";
+import {dateAndTime} from "../ui/format";
 import {Page} from "../ui/layout";
 import {ApplicationTimeline} from "./ApplicationTimeline";
 import {CallDetails} from "./CallDetails";
@@ -97,7 +98,7 @@ function Panels({call}: {call: Call}) {
       <div class="vstack gap-3">
         <Card title="Explanation">
           <Loaded query={explanation}>
-            {(data) => <Decision explanation={data} flaw={flawOf(call, data, trace.data)} />}
+            {(data) => <Decision explanation={data} called={call.to} flaw={flawOf(call, data, trace.data)} />}
           </Loaded>
         </Card>
         {call.path.length > 0 && (
@@ -142,6 +143,7 @@ export function CallPage({id}: {id: string}) {
       summary={
         <span class="actions">
           {call && <CallState call={call} />}
+          {call && dateAndTime(call.started_at)}
           <code>{id}</code>
         </span>
       }

@@ -11,6 +11,7 @@ import {DAY_MS, PERIODS, ago, findPeriod} from "../statistics/period";
 import {bindParameter, link, route, setParameters, type Parameters} from "../shell/location";
 import {capitalized} from "../ui/format";
 import {TimeField} from "../ui/TimeField";
+import {periodErrors, readTime} from "../ui/times";
 import {FAIR_SCORE, GOOD_SCORE} from "./Quality";
 
 type Options = [string, string][];
@@ -66,26 +67,21 @@ async function toSipCallId(id: string) {
   }
 }
 
+/** The errors of the fields for times, which the browser reads because only it knows the user's zone. */
+export function timeErrors({period, since, until}: Parameters) {
+  const isKnown = !period || TIMES.some(([key]) => key === period);
+  return {...periodErrors(since, until), period: isKnown ? undefined : `"${period}" is not a period: choose one.`};
+}
+
 /** The fields of a ListCallsRequest. A period ends now, so each call of this function may give another start. */
-export async function requestOf({
-  period,
-  projects: _,
-  number,
-  sip_call_id,
-  final_status,
-  max_mos,
-  ...others
-}: Parameters) {
+export async function requestOf({period, projects: _, since = "", until = "", sip_call_id, ...others}: Parameters) {
   const lengthMs = findPeriod(period)?.lengthMs;
   return {
     ...others,
     ...projectScope(),
-    ...(lengthMs && {since: ago(lengthMs)}),
-    // People paste numbers with spaces.
-    number: number?.replace(/\s/g, ""),
+    since: lengthMs ? ago(lengthMs) : readTime(since, "start"),
+    until: readTime(until, "end"),
     sip_call_id: sip_call_id && (await toSipCallId(sip_call_id.trim())),
-    final_status: final_status && Number(final_status),
-    max_mos: max_mos && Number(max_mos),
   };
 }
 
@@ -97,9 +93,11 @@ function Choice({label, name, options}: {label: string; name: string; options: O
   return <Field label={label} options={[...all]} {...binding} />;
 }
 
-const RangeField = ({label, name}: {label: string; name: string}) => (
+const RangeField = ({label, name}: {label: string; name: "since" | "until"}) => (
   <TimeField
     label={label}
+    edge={name === "since" ? "start" : "end"}
+    error={timeErrors(route.value.parameters)[name]}
     value={route.value.parameters[name]}
     onValue={(time) => setParameters({period: RANGE, [name]: time})}
   />
@@ -114,9 +112,10 @@ function TimeFields() {
         label="Time"
         options={[["", "Any"], ...TIMES]}
         value={value}
+        error={timeErrors(route.value.parameters).period}
         onValue={(period) => setParameters({period, since: "", until: ""})}
       />
-      {value === RANGE && (
+      {(value === RANGE || since || until) && (
         <>
           <RangeField label="Since" name="since" />
           <RangeField label="Until" name="until" />
@@ -138,7 +137,7 @@ function useReasons(listed: Call[]): Options {
     .map((reason) => [reason, reason]);
 }
 
-export function CallSearch({listed}: {listed: Call[]}) {
+export function CallSearch({listed, numberError}: {listed: Call[]; numberError?: string}) {
   const {parameters} = route.value;
   const trunks = [...useTrunks().values()].map(({id, name, kind}): Options[0] => [
     id,
@@ -148,7 +147,7 @@ export function CallSearch({listed}: {listed: Call[]}) {
   return (
     <div class="vstack gap-2 flex-grow-0" role="search">
       <div class="search-fields">
-        <Field label="Number" placeholder="+4930… or a part" {...bindParameter("number")} />
+        <Field label="Number" placeholder="+4930… or a part" error={numberError} {...bindParameter("number")} />
         <Field label="Call-ID" placeholder="SIP's, or SCL_…" {...bindParameter("sip_call_id")} />
         <Choice label="Trunk" name="trunk_id" options={trunks} />
         <Choice label="Direction" name="direction" options={DIRECTIONS} />

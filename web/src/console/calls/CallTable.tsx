@@ -4,7 +4,7 @@ import {now} from "../api/client";
 import type {Call} from "../api/messages";
 import {inProject} from "../api/session";
 import {blameTone, hasFailed} from "../blame";
-import {useTrunks, type Trunks} from "../catalog/objects";
+import {isLoading, useTrunks, type Trunks} from "../catalog/objects";
 import {regionOf} from "../cluster/status";
 import {showsAllProjects, useProjectNames} from "../projects/scope";
 import {link} from "../shell/location";
@@ -85,7 +85,7 @@ const columnsFor = (trunks: Trunks, projectName: (id: string) => string): Column
     cell: ({trunk_id, room_name}) =>
       (trunk_id || room_name) && (
         <>
-          {trunks.get(trunk_id)?.name ?? trunk_id}
+          {trunk_id && isLoading(trunks) ? "…" : (trunks.get(trunk_id)?.name ?? trunk_id)}
           <small class="wide-only">{room_name}</small>
         </>
       ),

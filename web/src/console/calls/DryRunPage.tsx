@@ -10,6 +10,7 @@ import {Failure} from "../ui/feedback";
 import {Prose, capitalized} from "../ui/format";
 import {Page, Table, type Column} from "../ui/layout";
 import {TimeField} from "../ui/TimeField";
+import {readTime, timeError} from "../ui/times";
 import {ExplanationView} from "./ExplanationView";
 import {explainInvite} from "./InviteView";
 import {PlanView} from "./PlanView";
@@ -58,7 +59,9 @@ function Inbound() {
   // A PIN must stay out of the URL.
   const [pin, setPin] = useState("");
   const [authenticated, setAuthenticated] = useState(false);
+  const atError = timeError(at, "instant");
   const run = async () => {
+    if (atError) throw new Error("Correct the time.");
     if (revision && !/^\d+$/.test(revision)) throw new Error(`"${revision}" is not a revision: enter a whole number.`);
     const call = {
       from,
@@ -66,7 +69,7 @@ function Inbound() {
       request_uri,
       account,
       source: source?.trim(),
-      at,
+      at: at && readTime(at, "instant"),
       keys,
       region: region?.trim(),
       revision,
@@ -82,7 +85,7 @@ function Inbound() {
     const found = hasParts && (await admin("ExplainPlacement", {trunk_id, rule_id}, options));
     return (
       <>
-        <ExplanationView explanation={explanation} />
+        <ExplanationView explanation={explanation} called={to} />
         {found && found.parts.length > 0 && (
           <Table label="Parts of the call" columns={PART_COLUMNS} rows={found.parts} empty="" />
         )}
@@ -96,6 +99,8 @@ function Inbound() {
       <Field label="Source address" placeholder="203.0.113.7" required {...bindParameter("source")} />
       <TimeField
         label="Time"
+        edge="instant"
+        error={atError}
         hint="For opening hours, in your browser's time zone. Now by default."
         {...bindParameter("at")}
       />

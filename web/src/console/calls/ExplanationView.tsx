@@ -3,14 +3,16 @@ import {Check, Minus, X} from "lucide-preact";
 import {Alert, Badge, type Parent, type Tone} from "../../shared/components";
 import type {CallRouting, Candidate, Explanation} from "../api/messages";
 import {inProject} from "../api/session";
-import {blameLabel, blameTone, hasFailed} from "../blame";
+import {blameLabel, blameTone, hasFailed, isDrained} from "../blame";
 import {ObjectLink} from "../catalog/ObjectLink";
 import {Hops} from "../paths/Hops";
 import {PathPicture} from "../paths/PathPicture";
 import {ProjectName} from "../projects/scope";
+import {RoomLink} from "../rooms/RoomLink";
 import {link} from "../shell/location";
 import {Prose, capitalized, count} from "../ui/format";
 import {PlanView} from "./PlanView";
+import {LinkedProse, Remedy} from "./Remedy";
 
 const VERDICTS: Record<string, [Tone, string]> = {
   enter: ["success", "Admitted"],
@@ -34,6 +36,7 @@ const trunkKindOf = ({verdict}: Explanation) => (verdict === "place" ? "outbound
 function headline(explanation: Explanation, flaw?: string): [Tone, string] {
   const {verdict, status, reason, failure} = explanation;
   const tone = blameTone(explanation);
+  if (isDrained(failure)) return ["warning", `${blameLabel(explanation)}: ${failure}`];
   if (!(verdict in VERDICTS)) return [tone, `Rejected${status ? ` with ${status}` : ""}: ${reason || verdict}`];
   if (hasFailed(explanation)) return [tone, `${blameLabel(explanation)}: ${failure}`];
   if (flaw) return ["warning", `${VERDICTS[verdict][1]}, with ${flaw}`];
@@ -77,8 +80,13 @@ function CandidateRow({
 }
 
 /** The outcome, its cause and its remedy. With a `flaw`, such as "poor audio", a routed call is not shown as a success. */
-export function Decision({explanation, flaw, children}: Parent & {explanation: Explanation; flaw?: string}) {
-  const {project, considered, trunk_id, rule_id, revision, remedy, now} = explanation;
+export function Decision({
+  explanation,
+  flaw,
+  called,
+  children,
+}: Parent & {explanation: Explanation; flaw?: string; called?: string}) {
+  const {project, considered, trunk_id, rule_id, revision, room_name, now} = explanation;
   const [tone, title] = headline(explanation, flaw);
   const notices = explanation.notices.filter(({cause}) => !explanation.cause.includes(cause));
   const chosen = (kind: string, id: string) =>
@@ -88,18 +96,15 @@ export function Decision({explanation, flaw, children}: Parent & {explanation: E
     ...(project && {Project: <ProjectName id={project} />}),
     ...(account ? {Account: account} : {Trunk: chosen(trunkKindOf(explanation), trunk_id)}),
     Rule: chosen("dispatch_rule", rule_id),
-    Room: explanation.room_name,
+    // The room of a dry run does not exist.
+    Room: room_name && explanation.call_id ? <RoomLink name={room_name} /> : room_name,
   };
   return (
     <>
       <Alert tone={tone} title={title}>
-        <Prose text={capitalized(explanation.cause)} />
+        <LinkedProse text={capitalized(explanation.cause)} explanation={explanation} />
       </Alert>
-      {remedy && (
-        <Alert tone="primary" title="Remedy">
-          <Prose text={capitalized(remedy)} />
-        </Alert>
-      )}
+      <Remedy explanation={explanation} called={called} />
       {notices.map(({reason, cause, remedy}) => (
         <Alert tone="warning" title={reason}>
           <Prose text={`${cause} ${remedy}`} />
@@ -159,8 +164,8 @@ function CallPath({explanation: {path, links, project}}: {explanation: Explanati
   );
 }
 
-export const ExplanationView = ({explanation}: {explanation: Explanation}) => (
-  <Decision explanation={explanation}>
+export const ExplanationView = ({explanation, called}: {explanation: Explanation; called?: string}) => (
+  <Decision explanation={explanation} called={called}>
     <CallPath explanation={explanation} />
     <Candidates explanation={explanation} />
   </Decision>

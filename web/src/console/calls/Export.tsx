@@ -26,7 +26,8 @@ async function exportCalls(filter: object, extension: keyof typeof FORMATS) {
   let page_token = "";
   let calls = 0;
   do {
-    const page = await admin("ListCalls", {...filter, page_token, limit: Math.min(PAGE_SIZE, MAX_CALLS - calls)});
+    const limit = Math.min(PAGE_SIZE, MAX_CALLS - calls);
+    const page = await admin("ListCalls", {...filter, page_token, limit, with_recordings: extension === "jsonl"});
     parts.push(page.calls.map(line).join(""));
     calls += page.calls.length;
     gaps.unreachable_nodes = Math.max(gaps.unreachable_nodes, page.unreachable_nodes);
@@ -42,14 +43,14 @@ async function exportCalls(filter: object, extension: keyof typeof FORMATS) {
 }
 
 /** The buttons, and the report of the last export. `filter` returns the fields of a ListCallsRequest. */
-export function useExport(filter: () => Promise<object>) {
+export function useExport(filter: () => Promise<object>, isBlocked: boolean) {
   const action = useAction(async (extension: keyof typeof FORMATS) => exportCalls(await filter(), extension));
   const buttons = (
     <div class="btn-group" role="group" aria-label="Export">
-      <Button icon={Download} busy={action.busy} onClick={() => action.run("csv")}>
+      <Button icon={Download} busy={action.busy} disabled={isBlocked} onClick={() => action.run("csv")}>
         CSV
       </Button>
-      <Button icon={Download} busy={action.busy} onClick={() => action.run("jsonl")}>
+      <Button icon={Download} busy={action.busy} disabled={isBlocked} onClick={() => action.run("jsonl")}>
         JSON lines
       </Button>
     </div>

@@ -14,7 +14,7 @@ import {destinationOf} from "./destination";
 import {DISPATCH_RULE, objectLink, type Kind} from "./kinds";
 import {LentCarriers} from "./LentCarriers";
 import {ObjectLink} from "./ObjectLink";
-import {idOf, loadObjects, titleOf, useTrunkNames} from "./objects";
+import {idOf, isLoading, loadObjects, titleOf, useTrunkNames} from "./objects";
 import {DestinationView, showSetting} from "./values";
 
 const VALUES_PER_CELL = 2;
@@ -52,6 +52,7 @@ function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
         <>
           <ObjectLink kind={kind.name} id={id(object)} name={titleOf(kind, object)} />
           {object[kind.name].name && <small>{id(object)}</small>}
+          {hasHours && <div class="narrow-only">{DESTINATION.cell(object)}</div>}
         </>
       ),
     },
@@ -70,7 +71,7 @@ function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
   return (
     <Card title={title} aside={<CreateLink kind={kind} />} flush>
       <div class="equal-columns">
-        <Loaded query={query}>
+        <Loaded query={isLoading(trunks) ? {} : query}>
           {(rows) => (
             <SearchedTable
               label={title}

@@ -1,6 +1,6 @@
 import {inProject} from "../api/session";
 import {KINDS, objectLink} from "./kinds";
-import type {Trunks} from "./objects";
+import {isLoading, type Trunks} from "./objects";
 
 /** Plain text for a kind that has no page, such as a webhook. */
 export function ObjectLink({kind, id, name, project}: {kind: string; id: string; name?: string; project?: string}) {
@@ -16,6 +16,7 @@ export function ObjectLink({kind, id, name, project}: {kind: string; id: string;
 
 /** Calls and statistics name a trunk without its direction. A deleted trunk is shown as its id. */
 export function TrunkLink({id, trunks}: {id: string; trunks: Trunks}) {
+  if (isLoading(trunks)) return "…";
   const trunk = trunks.get(id);
   return <ObjectLink kind={trunk?.kind.name ?? ""} id={id} name={trunk?.name} />;
 }

@@ -77,13 +77,17 @@ export async function loadObject(kind: Kind, id: string): Promise<{object?: Cata
   }
 }
 
+/** Stands for names that are on their way, so that no page shows ids meanwhile. */
+const LOADING = new Map<string, never>();
+export const isLoading = (names: Map<string, unknown>) => names === LOADING;
+
 export type TrunkNames = Map<string, string>;
 
 /** The names of inbound trunks by id, if objects of this kind refer to trunks. */
 export function useTrunkNames(kind: Kind): TrunkNames {
   const isNeeded = kind.settings.some(({type}) => type === "trunks");
   const trunks = useById(isNeeded ? [INBOUND_TRUNK] : []);
-  return useMemo(() => namesOf(trunks), [trunks]);
+  return useMemo(() => (isLoading(trunks) && isNeeded ? LOADING : namesOf(trunks)), [trunks]);
 }
 
 export const namesOf = (trunks: Map<string, Carrier>): TrunkNames =>
@@ -95,9 +99,12 @@ async function loadOwn(kind: Kind): Promise<Carrier[]> {
 }
 
 /** Includes the carriers that are lent to the project. */
-function useById(kinds: Kind[]) {
-  const {data} = useQuery("revision", () => Promise.all([...kinds.map(loadOwn), loadLent(kinds)]));
-  return useMemo(() => new Map(data?.flat().map((carrier) => [carrier.id, carrier])), [data]);
+function useById(kinds: Kind[]): Map<string, Carrier> {
+  const {data, error} = useQuery("revision", () => Promise.all([...kinds.map(loadOwn), loadLent(kinds)]));
+  return useMemo(
+    () => (data || error ? new Map(data?.flat().map((carrier) => [carrier.id, carrier])) : LOADING),
+    [data, Boolean(error)],
+  );
 }
 
 /** All trunks and route sets by id. Empty while they load. */

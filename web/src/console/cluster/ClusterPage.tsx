@@ -5,8 +5,8 @@ import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {NONE, abridged, age, count, dateAndTime, gigabytes, number} from "../ui/format";
 import {Bar, Facts, Stat, Page, Table, type Column} from "../ui/layout";
-import {DrainButton} from "./DrainButton";
 import {JoinTokens} from "./JoinTokens";
+import {NodeActions} from "./NodeActions";
 import {VaultCard} from "./VaultCard";
 import {NodeState, cluster, isLost, regionOf, stateOf} from "./status";
 
@@ -70,7 +70,7 @@ function NodeCard({member, ownId}: {member: Member; ownId: string}) {
   const role = member.is_leader ? (
     <Badge tone="primary">Leader</Badge>
   ) : (
-    <Badge>{member.is_voter ? "Follower" : "Learner"}</Badge>
+    <Badge>{member.is_voter ? (current && cluster.value?.leader_id ? "Follower" : "Voter") : "Learner"}</Badge>
   );
   return (
     <Card
@@ -83,7 +83,7 @@ function NodeCard({member, ownId}: {member: Member; ownId: string}) {
       }
     >
       <Facts facts={facts} />
-      <DrainButton member={member} />
+      <NodeActions member={member} />
     </Card>
   );
 }
@@ -119,7 +119,7 @@ function Cluster({status: {members, floating_ips = [], leader_id, term, revision
         <Stat
           label="Leader"
           value={leader_id ? `Node ${leader_id}` : "None"}
-          note={leader_id && `In ${regionOf(leader_id)}, term ${term}`}
+          note={leader_id ? `In ${regionOf(leader_id)}, term ${term}` : "Changes need a majority of the voters"}
         />
         <Stat label="Revision" value={number(revision)} note={`Applied by node ${node_id}`} />
         <Stat

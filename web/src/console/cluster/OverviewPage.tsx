@@ -17,6 +17,7 @@ import {link} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {Age, NONE, Prose, count, number} from "../ui/format";
 import {Bar, Stat, Page, Table, type Column} from "../ui/layout";
+import {WebhookWarnings} from "../webhooks/FailingReceivers";
 import {liveCalls, readyNodes} from "./ClusterPage";
 import {HealthWarnings} from "./health";
 import {NodeState, cluster} from "./status";
@@ -127,6 +128,8 @@ export function OverviewPage() {
       {/* Users who only place calls need no rule, but a newcomer's first calls are rejected. */}
       {query.data?.calls.every((call) => !call.answered_at) && <FirstSteps />}
       <Missing gaps={stats.data?.problems?.length ? stats.data : query.data} />
+      <HealthWarnings />
+      <WebhookWarnings />
       <Stats stats={stats.data?.total?.stats} />
       <TroubledApplications by="rule" />
       <TroubledApplications by="agent" />
@@ -156,7 +159,6 @@ export function OverviewPage() {
           >
             <Loaded query={query}>{({calls}) => <Reasons failed={calls.filter(hasFailed)} />}</Loaded>
           </Card>
-          <HealthWarnings />
           <LatestChanges />
         </div>
       </div>

@@ -5,7 +5,7 @@ import {DISPATCH_RULE} from "../catalog/kinds";
 import {CreateLink} from "../catalog/ListPage";
 import {useTrunkNames} from "../catalog/objects";
 import {bindParameter, route} from "../shell/location";
-import {Loaded} from "../ui/feedback";
+import {Loaded, NotSearched, searchError} from "../ui/feedback";
 import {Page, Pager} from "../ui/layout";
 import {FirstSteps} from "./FirstSteps";
 import {NumberTable} from "./NumberTable";
@@ -16,6 +16,7 @@ export function NumbersPage() {
   const {search, trunk_id, page} = useSettled(route.value.parameters);
   const request = {search, trunk_id, page_token: page, limit: PAGE_SIZE};
   const query = useQuery("revision", () => admin("ListNumbers", request), [request]);
+  const error = searchError(query.error, "search");
   const trunks = useTrunkNames(DISPATCH_RULE);
   const empty =
     search || trunk_id ? "No number matches these filters." : "No numbers yet. Add them to an inbound trunk.";
@@ -27,11 +28,15 @@ export function NumbersPage() {
     >
       <FirstSteps />
       <div class="filters" role="search">
-        <Field label="Search" placeholder="A number, or a part of it" {...bindParameter("search")} />
+        <Field label="Search" placeholder="A number, or a part of it" error={error} {...bindParameter("search")} />
         <Field label="Trunk" options={[["", "Any"], ...trunks]} {...bindParameter("trunk_id")} />
       </div>
       <Card flush>
-        <Loaded query={query}>{({items}) => <NumberTable rows={items} empty={empty} />}</Loaded>
+        {error ? (
+          <NotSearched />
+        ) : (
+          <Loaded query={query}>{({items}) => <NumberTable rows={items} empty={empty} />}</Loaded>
+        )}
       </Card>
       <Pager next={query.data?.next_page_token} />
     </Page>

@@ -3,6 +3,7 @@ import {Button} from "../../shared/components";
 import {admin, noteApplied} from "../api/client";
 import {useQuery} from "../api/query";
 import {holder, selectedProject, switchProject} from "../api/session";
+import {ProjectName} from "./scope";
 
 /** A person chooses among their projects. The operator enters one from the list of projects, and leaves it here. */
 export function ProjectPicker() {
@@ -21,7 +22,11 @@ export function ProjectPicker() {
       </select>
     );
   }
-  return selectedProject ? <Button onClick={() => switchProject("")}>Leave {selectedProject}</Button> : null;
+  return selectedProject ? (
+    <Button onClick={() => switchProject("")}>
+      Leave <ProjectName id={selectedProject} />
+    </Button>
+  ) : null;
 }
 
 /** Keeps the revision current in a project, which cannot read the cluster's status. */

@@ -4,15 +4,16 @@ import {Fragment} from "preact";
 import {useErrorBoundary, useState} from "preact/hooks";
 import {Alert, Badge, Brand, Button, type Parent} from "../../shared/components";
 import {ThemeButton} from "../../shared/theme";
-import {isDisconnected} from "../api/client";
+import {isDisconnected, projectProblem} from "../api/client";
 import {signOut} from "../api/provider";
 import {isPaused} from "../api/query";
-import {holder, may, tokenProblem} from "../api/session";
+import {hasLeftForeignLink, holder, may, tokenProblem} from "../api/session";
 import {HealthAlerts} from "../cluster/health";
 import {ClusterAlerts, cluster} from "../cluster/status";
 import {ProjectPicker, RevisionFollower} from "../projects/picker";
 import {Dialog} from "../ui/dialogs";
 import {Failure, Toast, WriteWarnings, dismissWarnings} from "../ui/feedback";
+import {sentence} from "../ui/format";
 import {focusTitle} from "../ui/layout";
 import {link, route} from "./location";
 import {MENU, isInMenu, resolve} from "./pages";
@@ -56,7 +57,7 @@ function Sidebar({current}: {current?: string}) {
             ))}
           </Fragment>
         ))}
-        <div class="hstack gap-2 justify-content-between mt-auto pt-4 px-2">
+        <div class="account hstack gap-2 justify-content-between mt-auto px-2">
           <div>
             <strong class="text-break">{holder.value.name}</strong>
             <small>Role: {holder.value.role}</small>
@@ -72,6 +73,7 @@ function Sidebar({current}: {current?: string}) {
 function ConnectionBadge() {
   if (tokenProblem.value) return <Badge tone="danger">Signed out</Badge>;
   if (isDisconnected.value) return <Badge tone="danger">Offline</Badge>;
+  if (projectProblem.value) return <Badge tone="danger">Not served</Badge>;
   return isPaused.value ? <Badge tone="warning">Paused</Badge> : <Badge tone="success">Live</Badge>;
 }
 
@@ -126,7 +128,18 @@ export function Shell() {
       <StatusBar />
       <main class="vstack gap-3">
         {isDisconnected.value && <ConnectionAlert />}
-        {may.value.readCluster ? <ClusterAlerts /> : may.value.read && <RevisionFollower />}
+        {projectProblem.value && (
+          <Alert tone="danger" title={sentence(projectProblem.value)} announce>
+            Its new calls and requests are rejected, and the data below may be outdated.
+          </Alert>
+        )}
+        {hasLeftForeignLink && !route.value.path && (
+          <Alert tone="warning" announce>
+            The link leads into a project that you cannot enter, so this is your own.
+          </Alert>
+        )}
+        {may.value.watchCluster && <ClusterAlerts />}
+        {may.value.read && !may.value.readCluster && <RevisionFollower />}
         {may.value.read && <HealthAlerts />}
         <WriteWarnings />
         <ErrorBoundary key={route.value.path}>{page}</ErrorBoundary>

@@ -11,6 +11,13 @@ function parse() {
 export const route = signal(parse());
 addEventListener("hashchange", () => (route.value = parse()));
 
+/** Remembers the search of each list. That of calls outlasts the switch into a call's project. */
+const listKey = (section: string) => `tandem.list.${section}${section === "calls" ? "" : location.search}`;
+route.subscribe(({path}) => /^[\w-]+$/.test(path) && sessionStorage.setItem(listKey(path), location.href));
+
+/** The address of a list, with the search that it last had in this tab. */
+export const listLink = (section: string) => sessionStorage.getItem(listKey(section)) ?? link(section);
+
 /** The address of a page, without empty parameters. */
 export function link(path: string, parameters: Parameters = {}) {
   const query = new URLSearchParams(Object.entries(parameters).filter(([, value]) => value) as string[][]).toString();

@@ -35,7 +35,7 @@ const column = (
 const STATS_COLUMNS = [
   column("Calls", ({attempts}) => number(attempts), false),
   column("Minutes", ({minutes}) => number(Math.round(minutes)), false),
-  column("Peak", ({peak_calls}) => peak_calls && number(peak_calls)),
+  column("Peak (at most)", ({peak_calls}) => peak_calls && number(peak_calls)),
   column("ASR", ({asr}) => ifSet(asr, percent)),
   column("NER", ({ner}) => ifSet(ner, percent)),
   column("App failed", ({application_failures}) => number(application_failures)),
@@ -110,7 +110,11 @@ export function GroupTable({by, aside}: {by: string; aside: ComponentChild}) {
             />
           )}
         </Loaded>
-        {leftOut > 0 && <small class="card-footer">Left out: {count(leftOut, "group")} with fewer calls.</small>}
+        <small class="card-footer">
+          {leftOut > 0 && `Left out: ${count(leftOut, "group")} with fewer calls. `}
+          Minutes add up the exact durations, while a project's bill rounds each call up to a whole minute.
+          {by !== "agent" && " A peak adds up those of trunks and nodes, which need not have come at once."}
+        </small>
       </Card>
     </>
   );

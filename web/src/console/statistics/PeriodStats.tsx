@@ -32,7 +32,10 @@ export function PeriodStats({stats}: {stats?: CallStats}) {
       <Stat
         label="Ended calls"
         value={attempts ? number(attempts) : NONE}
-        note={ifSet(minutes, (sum) => count(Math.round(sum), "minute")) + failoverNote(stats)}
+        note={
+          ifSet(minutes, (sum) => `${count(Math.round(sum), "minute")} · without rejected calls that had no trunk`) +
+          failoverNote(stats)
+        }
       />
       <Stat
         label="Answered (ASR)"
@@ -97,7 +100,7 @@ function Charts({stats}: {stats: StatsResponse}) {
       <Chart
         title="Calls at once"
         axis={axis}
-        series={[series("Peak", ({peak_calls}) => peak_calls)]}
+        series={[series("At most", ({peak_calls}) => peak_calls)]}
         format={number}
         leastTop={4}
         bars

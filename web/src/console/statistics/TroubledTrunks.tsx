@@ -2,7 +2,7 @@ import {CircleCheck} from "lucide-preact";
 import {Card} from "../../shared/components";
 import type {LatestCalls} from "../calls/latest";
 import {TrunkLink} from "../catalog/ObjectLink";
-import {useTrunks} from "../catalog/objects";
+import {isLoading, useTrunks, type Trunks} from "../catalog/objects";
 import {link} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {count} from "../ui/format";
@@ -14,9 +14,9 @@ const SHOWN_TRUNKS = 10;
 
 const urgencyOf = ({troubles}: Condition) => Number(troubles.some(({tone}) => tone === "danger"));
 
-function TroubleList({conditions}: {conditions: Map<string, Condition>}) {
-  const trunks = useTrunks();
-  const troubled = [...conditions].filter(([, {troubles}]) => troubles.length > 0);
+function TroubleList({conditions, trunks}: {conditions: Map<string, Condition>; trunks: Trunks}) {
+  // The statistics outlast a deleted trunk.
+  const troubled = [...conditions].filter(([id, {troubles}]) => troubles.length > 0 && trunks.has(id));
   troubled.sort(([, one], [, other]) => urgencyOf(other) - urgencyOf(one));
   if (troubled.length === 0)
     return (
@@ -46,13 +46,16 @@ function TroubleList({conditions}: {conditions: Map<string, Condition>}) {
 
 export function TroubledTrunks({latest}: {latest: LatestCalls}) {
   const query = useConditions(latest);
+  const trunks = useTrunks();
   return (
     <Card
       title="Trunks that need attention"
       aside={<a href={link("trunks", {period: chosenPeriod().key})}>All trunks</a>}
       flush
     >
-      <Loaded query={query}>{(conditions) => <TroubleList conditions={conditions} />}</Loaded>
+      <Loaded query={isLoading(trunks) ? {} : query}>
+        {(conditions) => <TroubleList conditions={conditions} trunks={trunks} />}
+      </Loaded>
     </Card>
   );
 }

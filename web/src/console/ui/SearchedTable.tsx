@@ -11,9 +11,14 @@ function contains(value: unknown, text: string): boolean {
   return Object.values(value ?? {}).some((inner) => contains(inner, text));
 }
 
-/** Shows the first rows that contain the parameter `search` in any field. */
-export function SearchedTable<T>({rows, empty, ...table}: Parameters<typeof Table<T>>[0]) {
-  const search = route.value.parameters.search?.trim().toLowerCase() ?? "";
+/** Shows the first rows that contain the parameter `search` in any field, unless the node has searched them. */
+export function SearchedTable<T>({
+  rows,
+  empty,
+  isSearched,
+  ...table
+}: Parameters<typeof Table<T>>[0] & {isSearched?: boolean}) {
+  const search = isSearched ? "" : (route.value.parameters.search?.trim().toLowerCase() ?? "");
   const [limit, setLimit] = useState(ROWS_PER_STEP);
   const found = useMemo(() => rows.filter((row) => contains(row, search)), [rows, search]);
   return (

@@ -1,17 +1,32 @@
+import {useState} from "preact/hooks";
 import {Field} from "../../shared/components";
+import {readTime, writeTime, type Edge} from "./times";
 
 interface Props {
   label: string;
+  edge: Edge;
   hint?: string;
-  /** In UTC, or empty. */
+  error?: string;
+  /** In UTC, so that a shared link means the same everywhere. A text that is no time is passed on as it was typed. */
   value?: string;
   onValue(value: string): void;
 }
 
-/** Shows local time. Its value is UTC, so that a shared link means the same everywhere. */
-export function TimeField({value = "", onValue, ...field}: Props) {
-  const time = new Date(value);
-  const local = new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toJSON()?.slice(0, 16);
-  // Without `value`, a render does not wipe a date that is only half typed.
-  return <Field {...field} dateTime defaultValue={local} onValue={(text) => onValue(new Date(text).toJSON() ?? "")} />;
+/** Shows local time. It is a text field, because the browser's picker reports a date without a time as empty. */
+export function TimeField({value = "", onValue, edge, ...field}: Props) {
+  const [typed, setTyped] = useState("");
+  const valueOf = (text: string) => readTime(text, edge) ?? text.trim();
+  const type = (text: string) => {
+    setTyped(text);
+    onValue(valueOf(text));
+  };
+  return (
+    <Field
+      {...field}
+      placeholder="YYYY-MM-DD hh:mm"
+      autocomplete="off"
+      value={valueOf(typed) === value ? typed : writeTime(value, edge)}
+      onValue={type}
+    />
+  );
 }

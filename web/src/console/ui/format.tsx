@@ -7,8 +7,7 @@ export const number = (value: number | string) => Number(value).toLocaleString("
 export const count = (value: number, one: string, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
 export const gigabytes = (bytes = "0") => `${number((Number(bytes) / 1e9).toFixed(1))} GB`;
 export const megabytes = (bytes: string) => `${number((Number(bytes) / 1e6).toFixed(1))} MB`;
-/** `share` is 0 to 1. Small shares get a decimal, because 0.4 % of lost packets differs from none. */
-export const percent = (share: number) => `${Number((100 * share).toFixed(share < 0.1 ? 1 : 0))}\u00a0%`;
+export {percent} from "./percent";
 export const seconds = (value: number) => `${value.toFixed(1)}\u00a0s`;
 export const score = (mos: number) => mos.toFixed(1);
 /** Formats a value that a message may lack. */

@@ -2,7 +2,7 @@ import {ChevronLeft} from "lucide-preact";
 import type {ComponentChild} from "preact";
 import {useLayoutEffect} from "preact/hooks";
 import {Empty, type Parent, type Tone} from "../../shared/components";
-import {link, route} from "../shell/location";
+import {link, listLink, route} from "../shell/location";
 import {NONE, capitalized} from "./format";
 
 export const focusTitle = () => document.querySelector("h1")?.focus({preventScroll: true});
@@ -25,7 +25,7 @@ export function Page({
       <div class="actions align-items-end justify-content-between mb-1">
         <div>
           {detail && (
-            <a class="icon-link gap-1 mb-2" href={link(section)}>
+            <a class="icon-link gap-1 mb-2" href={listLink(section)}>
               <ChevronLeft size={14} />
               {capitalized(section)}
             </a>
@@ -70,26 +70,28 @@ export function Table<T>({
       .filter(Boolean)
       .join(" ");
   return (
-    <table class="table table-hover align-middle mb-0" aria-label={label}>
-      <thead>
-        <tr>
-          {columns.map((column) => (
-            <th scope="col" class={classOf(column)}>
-              {column.title}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>
-        {rows.map((row) => (
-          <tr key={keyOf?.(row)}>
+    <div class="table-responsive">
+      <table class="table table-hover align-middle mb-0" aria-label={label}>
+        <thead>
+          <tr>
             {columns.map((column) => (
-              <td class={classOf(column)}>{column.cell(row) || NONE}</td>
+              <th scope="col" class={classOf(column)}>
+                {column.title}
+              </th>
             ))}
           </tr>
-        ))}
-      </tbody>
-    </table>
+        </thead>
+        <tbody>
+          {rows.map((row) => (
+            <tr key={keyOf?.(row)}>
+              {columns.map((column) => (
+                <td class={classOf(column)}>{column.cell(row) || NONE}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
   );
 }
 

@@ -4,10 +4,10 @@ import type {Usage} from "../api/messages";
 import {useQuery} from "../api/query";
 import {ObjectLink, TrunkLink} from "../catalog/ObjectLink";
 import {useTrunks, type Trunks} from "../catalog/objects";
-import {showsAllProjects} from "../projects/scope";
+import {projectScope, showsAllProjects, useProjectNames} from "../projects/scope";
 import {GroupTable} from "../statistics/GroupTable";
 import {PeriodPicker} from "../statistics/period";
-import {route, setParameters} from "../shell/location";
+import {link, route, setParameters} from "../shell/location";
 import {Loaded, Missing} from "../ui/feedback";
 import {abridged, number} from "../ui/format";
 import {Bar, Page, type Column} from "../ui/layout";
@@ -36,13 +36,35 @@ function Quota({used, limit}: {used: number; limit?: number}) {
   );
 }
 
-const columnsFor = (trunks: Trunks): Column<Usage>[] => [
+function nameCell({kind, id}: Usage, trunks: Trunks, projectName: (id: string) => string) {
+  if (kind === "trunk") return <TrunkLink id={id} trunks={trunks} />;
+  if (kind !== "project") return <ObjectLink kind={kind} id={id} />;
+  return (
+    <a class="fw-semibold" href={link("projects", {search: id})}>
+      {projectName(id)}
+    </a>
+  );
+}
+
+/** The largest share of a limit, so that a customer who is turned away comes first among thousands. */
+function pressure({calls_today, seconds_today, calls_now, limits}: Usage) {
+  const share = (used: number, limit = 0) => limit && used / limit;
+  const {calls_per_day, minutes_per_day, concurrent_calls} = limits ?? {};
+  const shares = [
+    share(calls_today, calls_per_day),
+    share(seconds_today / 60, minutes_per_day),
+    share(calls_now, concurrent_calls),
+  ];
+  return Math.max(NEAR_LIMIT, ...shares);
+}
+
+const columnsFor = (trunks: Trunks, projectName: (id: string) => string): Column<Usage>[] => [
   {
     title: "Name",
-    cell: ({kind, id}) => (
+    cell: (usage) => (
       <>
-        {kind === "trunk" ? <TrunkLink id={id} trunks={trunks} /> : <ObjectLink kind={kind} id={id} />}
-        <small>{KINDS[kind] ?? kind}</small>
+        {nameCell(usage, trunks, projectName)}
+        <small>{KINDS[usage.kind] ?? usage.kind}</small>
       </>
     ),
   },
@@ -66,8 +88,8 @@ const columnsFor = (trunks: Trunks): Column<Usage>[] => [
 export function UsagePage() {
   const {by = "trunk"} = route.value.parameters;
   const groups = showsAllProjects() ? {project: "Project", ...GROUPS} : GROUPS;
-  const query = useQuery("live", () => admin("ListUsage", {}));
-  const columns = columnsFor(useTrunks());
+  const query = useQuery("live", () => admin("ListUsage", projectScope()), [projectScope()]);
+  const columns = columnsFor(useTrunks(), useProjectNames());
   const controls = (
     <div class="actions">
       <Segments label="Group by" options={groups} value={by} onValue={(by) => setParameters({by})} />
@@ -84,7 +106,7 @@ export function UsagePage() {
               <SearchedTable
                 label="Limits today"
                 columns={columns}
-                rows={items}
+                rows={items.toSorted((one, other) => pressure(other) - pressure(one))}
                 keyOf={({kind, id}) => kind + id}
                 empty="No trunk, API key or account has limits."
               />
