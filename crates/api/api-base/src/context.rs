@@ -6,8 +6,10 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use percent_encoding::percent_decode_str;
+use ring::digest::{SHA256, digest};
 use tandem_catalog::{Actor, Guard, GuardVerdict, Origin, Projects};
 use tandem_control_plane::once;
+use tandem_membership::enrolment::Secret;
 use tandem_model::{EventId, ProjectId, Revision, RoomName};
 use tandem_settings::read_room_name;
 
@@ -20,6 +22,10 @@ use crate::warnings::PendingWarnings;
 const RESPONSE_RESERVE: Duration = Duration::from_millis(500);
 /// The longest idempotency key, in bytes.
 const MAX_KEY_LEN: usize = 255;
+/// Begins an idempotency key that its client keeps as secret as the result, which a repeat may therefore show again.
+const SECRET_KEY_PREFIX: &str = "secret-";
+/// The fewest bytes after that prefix: 128 bits in hexadecimal digits.
+const MIN_SECRET_KEY_LEN: usize = 32;
 
 /// The longest comment, in bytes. The journal keeps it for ever.
 const MAX_COMMENT_LEN: usize = 4_096;
@@ -59,6 +65,8 @@ pub struct Context {
     pub event_id: Option<EventId>,
     /// Whether the ID comes from the client's idempotency key, so that the request may be a repeat.
     pub has_idempotency_key: bool,
+    /// Derived from an idempotency key that the client keeps secret. Only with one does a repeat get the secret of its result.
+    pub request_secret: Option<Secret>,
     /// A hash of the body of a write with an idempotency key, at the node that serves it. Clones share it.
     pub digest: Arc<OnceLock<String>>,
     /// When the client stops waiting.
@@ -128,6 +136,12 @@ impl Context {
         Ok(context)
     }
 
+    /// Whether the client may be repeating a request with a key that others could know or guess.
+    #[must_use]
+    pub fn may_be_replayed(&self) -> bool {
+        self.has_idempotency_key && self.request_secret.is_none()
+    }
+
     /// The time left for the work, without the reserve for the response but never less than it. `None` if the client sets no
     /// timeout.
     pub fn time_left(&self) -> Option<Duration> {
@@ -182,6 +196,7 @@ impl Context {
             guarded_revision: Arc::default(),
             ended_guard: None,
             wait_revision: revision(WAIT, header(WAIT))?,
+            request_secret: request_secret(&event_id, key),
             event_id: Some(event_id),
             has_idempotency_key: !key.is_empty(),
             digest: Arc::default(),
@@ -195,6 +210,14 @@ impl Context {
             max_page_len: None,
         })
     }
+}
+
+/// The log has only the event ID, from which the key cannot be computed.
+fn request_secret(event_id: &EventId, key: &str) -> Option<Secret> {
+    let random = key
+        .strip_prefix(SECRET_KEY_PREFIX)
+        .filter(|random| random.len() >= MIN_SECRET_KEY_LEN)?;
+    Secret::from_bytes(digest(&SHA256, format!("{event_id} {random}").as_bytes()).as_ref())
 }
 
 /// Reads the header, which is percent-encoded, because browsers and gRPC only send ASCII.
@@ -320,6 +343,19 @@ mod tests {
             assert_eq!(error.code, Code::InvalidArgument);
             assert_eq!(error.meta.get("field").map(String::as_str), Some(field));
         }
+    }
+
+    #[test]
+    fn only_a_long_marked_key_is_secret() {
+        let secret = |key| read(&[(KEY, key)]).expect("readable").request_secret;
+        let key = "secret-0123456789abcdef0123456789abcdef";
+        assert!(secret(key).is_some_and(|first| secret(key) == Some(first)));
+        assert_ne!(
+            secret(key),
+            secret("secret-1123456789abcdef0123456789abcdef")
+        );
+        assert_eq!(secret("secret-1"), None);
+        assert_eq!(secret("0123456789abcdef0123456789abcdef0123456789"), None);
     }
 
     #[test]

@@ -27,10 +27,10 @@ use tandem_model::{EventId, Revision, Timestamp, TrunkId};
 use crate::joining::JoinEvent;
 use crate::route_graph::check_deletions;
 use crate::trust::{TrustEvent, TrustState};
-use crate::validate::check_attributes;
+use crate::validate::{check_entries, check_attributes, check_rename};
 use crate::{
-    Actor, ClusterCatalog, Command, Draft, Envelope, Event, ProjectCatalog, Refusal, Transaction,
-    plan, rule_graph,
+    Actor, ClusterCatalog, Command, Draft, Envelope, Event, Object, ProjectCatalog, Refusal,
+    Transaction, plan, rule_graph,
 };
 
 pub use self::inbound::shares_numbers;
@@ -173,6 +173,11 @@ pub fn events_of_command(
     if !matches!(command, Command::Rollback(_)) {
         for object in events.iter().filter_map(Event::object) {
             check_attributes(catalog, &object)?;
+            check_entries(catalog, catalog, &object)?;
+            // Programs for LiveKit give one name to many rules. `rule_graph` keeps the names of targets unique.
+            if !matches!(object, Object::DispatchRule(_)) {
+                check_rename(catalog, catalog, &object)?;
+            }
         }
     }
     let followers: Vec<Event> = events

@@ -40,10 +40,12 @@ mod projection;
 mod refusal;
 mod reseal;
 mod revocations;
+mod ring_groups;
 mod rollback;
 mod route_graph;
 mod rule_graph;
 mod rule_work;
+mod stored_lists;
 pub mod texts;
 pub mod trust;
 mod validate;
@@ -91,7 +93,8 @@ pub use refusal::Refusal;
 pub use reseal::{Resealer, Resealing};
 pub use revocations::{TokenRevocation, TokenRevocations, TokensRevoked};
 pub use rollback::Rollback;
-pub use validate::{attribute_warnings, check_call, check_has_codec, check_inline_trunk};
+pub use stored_lists::has_new_list_entries;
+pub use validate::{number_warnings, reservation_warning, attribute_warnings, check_call, check_has_codec, check_inline_trunk};
 pub use vault::{
     RESEALED_TOGETHER, Rotation, Rotations, SecretId, SecretKind, VaultCommand, VaultEvent,
 };

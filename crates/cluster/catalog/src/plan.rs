@@ -17,9 +17,9 @@ use crate::object::stamps;
 use crate::route_graph::{RouteGraph, check_deletions};
 use crate::rule_graph::{self, TargetRefusal};
 use crate::rule_work::object_work;
-use crate::validate::{
+use crate::validate::{check_entries, 
     check_account, check_attributes, check_auth, check_dial_through, check_inbound,
-    check_new_route_set, check_new_webhook, check_outbound, check_route, check_rule,
+    check_new_route_set, check_new_webhook, check_outbound, check_rename, check_route, check_rule,
     check_rule_claims, check_rule_headers, check_trunk_claims, check_url_tokens,
 };
 use crate::{Draft, Event, Object, ProjectCatalog, Refusal, texts};
@@ -66,15 +66,21 @@ pub fn plan(catalog: &ProjectCatalog, draft: &Draft, now: Timestamp) -> Result<P
         let refusal = refused.into();
         return Err(vec![Problem { index, refusal }]);
     }
+    for (index, object) in draft.put.iter().enumerate() {
+        check_rename(catalog, &plan.catalog, object)
+            .map_err(|refusal| vec![Problem { index, refusal }])?;
+    }
     Ok(plan)
 }
 
-/// Checks the draft's rules in the final state, so that a rule may precede its targets, and the trunks from which it
+/// Checks the draft's numbers and rules in the final state, so that a rule may precede its targets, and the trunks from which it
 /// forwards to the dialled number.
 fn rule_problems(before: &ProjectCatalog, after: &ProjectCatalog, draft: &Draft) -> Vec<Problem> {
     let mut problems = Vec::new();
     for (index, object) in draft.put.iter().enumerate() {
-        if let Object::DispatchRule(rule) = object
+        if let Err(refusal) = check_entries(before, after, object) {
+            problems.push(Problem { index, refusal });
+        } else if let Object::DispatchRule(rule) = object
             && let stored = before.dispatch_rule(&rule.id).map(|stored| &stored.spec)
             && let Err(refusal) = check_dial_through(after, &rule.spec, stored)
                 .and_then(|()| rule_graph::check_drafted(before, after, rule))

@@ -14,6 +14,7 @@ use tandem_model::{
 };
 
 use crate::object::stamps;
+use crate::ring_groups;
 use crate::route_graph::in_use;
 use crate::{Event, InvalidTarget, Object, ProjectCatalog, Refusal, rule_targets, written_targets};
 
@@ -56,6 +57,7 @@ pub(crate) fn update_and_check(
     events: &mut Vec<Event>,
     now: Timestamp,
 ) -> Result<(), TargetRefusal> {
+    ring_groups::follow_accounts(before, events, now);
     let former_versions = events
         .iter()
         .filter_map(|event| before.dispatch_rule(rule_id(event)?));
@@ -271,6 +273,7 @@ pub(crate) fn check_drafted(
             return Err(target_refusal(rule, exit, &name, cause));
         }
     }
+    ring_groups::check_drafted(before, after, rule)?;
     check_targets(after, rule)
 }
 

@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 use tandem_catalog::{
     Actor, ClusterCatalog, Command, Draft, Envelope, Event, Facts, KeyCommand, KeyEvent, Object,
     ProjectCommand, ProjectEdit, ProjectEvent, RoutingRuleUpdate, Transaction, events_of_command,
-    rule_targets,
+    rule_targets, rung_accounts,
 };
 use tandem_model::{
     Account, AccountSpec, Auth, DispatchRule, EventId, Project, RuleDirection, SealedPin,
@@ -219,8 +219,12 @@ fn is_drafted(vault: &Vault, draft: &Draft, recorded: &Envelope) -> bool {
     wanted.is_empty() || recorded.events.iter().all(is_wanted)
 }
 
-/// Such a rule changes with the name of its target, although the draft does not have it.
+/// Such a rule changes with the name of its target or of an account, although the draft does not have it.
 fn leads_to_drafted_rule(rule: &DispatchRule, draft: &Draft) -> bool {
+    let has_account = draft.put.iter().any(|object| object.as_account().is_some());
+    if has_account && rung_accounts(rule).next().is_some() {
+        return true;
+    }
     let targets = rule_targets(&rule.spec);
     draft.put.iter().any(|object| {
         matches!(object, Object::DispatchRule(drafted) if targets.iter().any(|(_, name)| &**name == drafted.target_name()))

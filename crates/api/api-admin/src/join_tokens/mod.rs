@@ -46,7 +46,11 @@ impl JoinTokenService {
     ) -> Outcome<wire::CreateJoinTokenResponse> {
         self.commands.check_operator(&context.caller)?;
         let authority = self.authority().ok_or_else(|| self.no_authority())?;
-        let secret = Secret::random();
+        // The log has only a hash, so a repeat can get its token only by deriving the same secret.
+        let secret = context
+            .request_secret
+            .clone()
+            .unwrap_or_else(Secret::random);
         let spec = TokenSpec {
             role: role(&request.role)?,
             ttl: read_duration("ttl", request.ttl)?.unwrap_or(DEFAULT_TTL),

@@ -13,7 +13,7 @@ use tandem_control_plane::{ControlPlane, ExecuteError, Receipt, StoredKeys, Vaul
 use tandem_model::{ApiKey, ApiKeyForm, ApiKeyId, Role};
 use tandem_wire::admin as wire;
 
-use super::{from_wire, to_wire};
+use super::{from_wire, to_wire, trunks};
 
 /// The methods that the leader serves.
 #[derive(Clone)]
@@ -46,7 +46,9 @@ impl KeyService {
         } else {
             ApiKeyForm::LiveKit
         };
-        let spec = Box::new(from_wire::spec(request)?);
+        let mut spec = Box::new(from_wire::spec(request)?);
+        let catalog = self.commands.catalog_before(context).await?;
+        trunks::resolve(&catalog, &mut spec.limits.trunks)?;
         let drawn = StoredKeys::new_secret(form);
         let sealed = self.plane.vault().seal_api_secret(&drawn, spec.role);
         let command = KeyCommand::Create(spec, sealed, form);
@@ -57,7 +59,7 @@ impl KeyService {
         let recorded = recorded.ok_or_else(|| secret_not_shown(&key.id))?;
         // A client that repeats its request may have the secret already. It is not shown again, because anybody who has
         // learned the request could repeat it too.
-        if context.has_idempotency_key && recorded.secret() != drawn {
+        if context.may_be_replayed() && recorded.secret() != drawn {
             return Err(secret_not_shown(&key.id));
         }
         let message = wire::CreateKeyResponse {
@@ -74,7 +76,11 @@ impl KeyService {
     ) -> Outcome<wire::Key> {
         self.commands.check_operator(&context.caller)?;
         let id = self.id_of_log(&request.id)?;
-        let update = Box::new(from_wire::update(request)?);
+        let mut update = Box::new(from_wire::update(request)?);
+        if let Some(texts) = &mut update.limits.trunks {
+            let catalog = self.commands.catalog_before(context).await?;
+            trunks::resolve(&catalog, texts)?;
+        }
         if let Some(role) = update.role {
             self.check_promotion(&id, role)?;
         }

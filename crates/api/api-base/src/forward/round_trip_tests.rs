@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use tandem_membership::enrolment::Secret;
 use tandem_model::KeyLimits;
 use tandem_round_trip::{RoundTrips, assert_same_fields, fill, samples};
 
@@ -16,6 +17,7 @@ samples! { s,
     enum Encoding { Json, Protobuf }
     struct Context {
         caller, origin, comment, expected_revision, event_id, has_idempotency_key, is_forwarded: true,
+        request_secret: s.maybe(|s| Secret::from_bytes(&[s.any::<u8>(); 32]).expect("32 bytes")),
         guard: s.maybe(|s| Duration::from_secs(s.within(10..86_400))),
         // These are about the node that has the client's connection, and about its own attempts.
         wait_revision: None, deadline: None, max_page_len: None, has_no_host: false, is_trial: false,

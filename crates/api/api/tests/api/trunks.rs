@@ -365,7 +365,7 @@ async fn conflicts_name_the_other_object() {
     assert_eq!((status, code.as_str()), (400, "invalid_argument"));
     let other = first["sip_trunk_id"].as_str().expect("an id");
     let expected = format!(
-        "Conflicting inbound SIP Trunks: \"<new>\" and \"{other}\", using the same number(s) [\"+15105550100\"] without AllowedNumbers set"
+        "Conflicting inbound SIP Trunks: \"<new>\" and \"{other}\", using the same number(s) [\"+15105550100\"] without AllowedNumbers set (\"{other}\" is the trunk \"n\")"
     );
     assert_eq!(text, expected);
     assert_eq!(

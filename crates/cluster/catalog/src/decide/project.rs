@@ -10,7 +10,7 @@ use tandem_model::{
 
 use super::{api_key, first_free, ownership};
 use crate::object::stamps;
-use crate::validate::check_numbers_with_blocks;
+use crate::validate::{check_numbers_with_blocks, check_reservations};
 use crate::{
     ClusterCatalog, Event, Facts, ObjectId, ProjectCatalog, ProjectCommand, ProjectEdit,
     ProjectEvent, ProjectUpdate, Projects, Refusal, RunningCalls, lent_references,
@@ -55,9 +55,11 @@ fn create(
     let id = first_free(facts.random, ProjectId::from_random, |id| {
         cluster.projects().get(*id).is_none()
     });
+    settings.name.as_deref().map_or(Ok(()), check_new_name)?;
     let before = ProjectSpec::default();
     let spec = settings.applied_to(&before);
     let added = Vec::from_iter(&spec.numbers);
+    check_reservations(&added)?;
     check_spec(cluster.projects(), id, &spec, &added)?;
     check_shared(cluster, id, &spec, &before, &added)?;
     created(cluster, id, spec, secret, form, facts)
@@ -104,6 +106,9 @@ fn update(
         return Ok(Vec::new());
     }
     check_open(stored)?;
+    if spec.name != stored.spec.name {
+        check_new_name(&spec.name)?;
+    }
     // Nothing that a project has stored may keep the operator from suspending it.
     let only_state = ProjectUpdate {
         state: change.state,
@@ -114,6 +119,7 @@ fn update(
             Some(_) => missing_numbers(&spec.numbers, &stored.spec.numbers),
             None => Vec::from_iter(&change.added_numbers),
         };
+        check_reservations(&added)?;
         check_spec(cluster.projects(), id, &spec, &added)?;
         check_shared(cluster, id, &spec, &stored.spec, &added)?;
     }
@@ -225,8 +231,15 @@ pub(super) fn edit(
         let text = "state is closed, but a draft or a rollback never closes a project: use `tandem project close`";
         return Err(Refusal::invalid("state", text));
     }
+    let former_name = stored.map_or("", |stored| &*stored.spec.name);
+    if &*spec.name != former_name && !matches!(edit, ProjectEdit::Rollback(_)) {
+        check_new_name(&spec.name)?;
+    }
     let before = stored.map_or(&[][..], |stored| &stored.spec.numbers);
     let added = missing_numbers(&spec.numbers, before);
+    if !matches!(edit, ProjectEdit::Rollback(_)) {
+        check_reservations(&added)?;
+    }
     check_spec(cluster.projects(), id, &spec, &added)?;
     if let (ProjectEdit::Create(_, secret), None) = (edit, stored) {
         return created(cluster, id, spec, secret, ApiKeyForm::LiveKit, facts);
@@ -260,6 +273,20 @@ fn check_open(project: &Project) -> Result<(), Refusal> {
         project.id
     );
     Err(Refusal::invalid("project", text))
+}
+
+/// Stored names are not checked, and a request may leave the name out, as at Twilio.
+fn check_new_name(name: &str) -> Result<(), Refusal> {
+    let plain = name.trim().to_ascii_lowercase();
+    let cause = if plain.is_empty() {
+        "empty"
+    } else if ProjectId::parse(&plain).is_some_and(ProjectId::is_default) {
+        "\"default\", which stands for the operator's own project"
+    } else {
+        return Ok(());
+    };
+    let text = format!("name is {cause}: write a name such as \"Dental practice\"");
+    Err(Refusal::invalid("name", text))
 }
 
 /// `added` are the numbers that the project did not have before.

@@ -4,7 +4,7 @@
 //! matches. An object's *scope* is the set of its claims, and no two rules may share one. Two trunks may, if both list
 //! addresses and these do not overlap: the source of a call then chooses between them.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use tandem_model::{
     DispatchRuleId, DispatchRuleSpec, InboundTrunk, InboundTrunkSpec, PhoneNumber, TrunkId,
@@ -16,6 +16,8 @@ use crate::{ProjectCatalog, Refusal};
 
 /// The most trunks with one claim. A call is compared with each of them.
 const MAX_TRUNKS_OF_CLAIM: usize = 1_000;
+/// The most numbers that a conflict lists.
+const MAX_LISTED_NUMBERS: usize = 10;
 
 /// Refuses a trunk that accepts the same called and calling numbers from the same source as another. `own_id` is the
 /// trunk's own id, if it is stored.
@@ -83,9 +85,15 @@ fn trunk_conflict(
     } else {
         (mine, other)
     };
+    let numbers = shared_numbers(&later.1.numbers, &earlier.1.numbers);
+    let mut text = trunk_text(claim, later.0, earlier.0, later.1, &numbers);
+    // At the end, so that the text still begins as LiveKit's does.
+    if !other.1.name.is_empty() {
+        text = format!("{text} ({:?} is the trunk {:.80?})", other.0, other.1.name);
+    }
     Refusal::Conflict {
         other: other.0.to_owned(),
-        text: trunk_text(claim, later.0, earlier.0, later.1),
+        text,
     }
 }
 
@@ -118,11 +126,15 @@ pub(crate) fn check_rule(
         "" => "<blank name>",
         name => name,
     };
-    let text = format!(
+    let mut text = format!(
         "Dispatch rule for the same trunk, inbound number, number, and PIN combination already exists in \
          dispatch rule {:?} {name:?}",
         other.id.as_str()
     );
+    if spec.scope.numbers.len() > 1 {
+        let numbers = shared_numbers(&spec.scope.numbers, &other.spec.scope.numbers);
+        text = format!("{text}, using the same number(s) {numbers}");
+    }
     Err(Refusal::Conflict {
         other: other.id.as_str().to_owned(),
         text,
@@ -139,22 +151,27 @@ fn check_count(
     work: u64,
 ) -> Result<(), Refusal> {
     // The rule work is an upper bound, and the exact count has to sort the lists.
-    if work <= Scope::MAX_CLAIMS as u64 {
+    let max = scope.max_claims();
+    if work <= max as u64 {
         return Ok(());
     }
     let count = scope.count();
-    if count <= Scope::MAX_CLAIMS {
+    if count <= max {
         return Ok(());
     }
     let text = format!(
-        "{lists} have {count} combinations, and the maximum is {}: split the object into several",
-        Scope::MAX_CLAIMS
+        "{lists} have {count} combinations, and the maximum is {max}: split the object into several"
     );
     Err(Refusal::invalid(field, text))
 }
 
-fn trunk_text(claim: Claim<'_>, later: &str, earlier: &str, spec: &InboundTrunkSpec) -> String {
-    let numbers = quoted(&spec.numbers);
+fn trunk_text(
+    claim: Claim<'_>,
+    later: &str,
+    earlier: &str,
+    spec: &InboundTrunkSpec,
+    numbers: &str,
+) -> String {
     let start = format!(
         "Conflicting inbound SIP Trunks: {later:?} and {earlier:?}, using the same number(s) {numbers}"
     );
@@ -169,13 +186,19 @@ fn trunk_text(claim: Claim<'_>, later: &str, earlier: &str, spec: &InboundTrunkS
     format!("{start} and AllowedNumber {as_written:?}")
 }
 
-fn quoted(numbers: &[PhoneNumber]) -> String {
+/// The entries of `numbers` that `others` has too, in the form of LiveKit's texts.
+fn shared_numbers(numbers: &[PhoneNumber], others: &[PhoneNumber]) -> String {
     if numbers.is_empty() {
         return "<any>".to_owned();
     }
-    let numbers: Vec<String> = numbers
+    let others: HashSet<_> = others.iter().map(PhoneNumber::normalized).collect();
+    let mut shared = numbers
         .iter()
-        .map(|number| format!("{:?}", number.as_str()))
-        .collect();
-    format!("[{}]", numbers.join(" "))
+        .filter(|number| others.contains(&number.normalized()))
+        .map(|number| format!("{:?}", number.as_str()));
+    let listed = Vec::from_iter(shared.by_ref().take(MAX_LISTED_NUMBERS)).join(" ");
+    match shared.count() {
+        0 => format!("[{listed}]"),
+        more => format!("[{listed}] and {more} more"),
+    }
 }

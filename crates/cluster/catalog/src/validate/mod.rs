@@ -7,9 +7,11 @@ mod attributes;
 mod auth;
 mod claims;
 mod dial_through;
+mod entries;
 mod headers;
 mod limits;
 mod media;
+mod names;
 mod numbers;
 mod outbound;
 mod policies;
@@ -37,10 +39,13 @@ pub(crate) use claims::{
     check_rule as check_rule_claims, check_trunk as check_trunk_claims, is_chosen_by_source,
 };
 pub(crate) use dial_through::check as check_dial_through;
+pub(crate) use entries::{check as check_entries, check_reservations};
+pub use entries::{number_warnings, reservation_warning};
 pub(crate) use headers::check_rule as check_rule_headers;
 pub(crate) use media::check as check_media;
 pub use media::check_has_codec;
-pub(crate) use numbers::{check as check_numbers, check_with_blocks as check_numbers_with_blocks};
+pub(crate) use names::check_rename;
+pub(crate) use numbers::check_with_blocks as check_numbers_with_blocks;
 pub(crate) use policies::{check as check_policies, check_url_tokens, fallback_trunks};
 pub(crate) use route::check as check_route;
 pub(crate) use route_set::{check as check_route_set, check_new as check_new_route_set};
@@ -68,7 +73,7 @@ pub(crate) fn check_inbound(spec: &InboundTrunkSpec) -> Result<(), Refusal> {
         return Err(Refusal::invalid("trunk", texts::TRUNK_IS_OPEN));
     }
     numbers::check_with_blocks("trunk.numbers", &spec.numbers)?;
-    check_numbers("trunk.allowed_numbers", &spec.allowed_numbers)?;
+    numbers::check_with_blocks("trunk.allowed_numbers", &spec.allowed_numbers)?;
     if let Some(options) = &spec.options {
         route::check_count("trunk.regions", options.residency.regions())?;
         tls_name::check(&options.tls_name)?;
@@ -168,10 +173,8 @@ pub fn check_inline_trunk(spec: &OutboundTrunkSpec) -> Result<(), Refusal> {
 /// Checks a dispatch rule, except for conflicts.
 pub(crate) fn check_rule(spec: &DispatchRuleSpec) -> Result<(), Refusal> {
     check_kind(&spec.kind)?;
-    check_numbers("dispatch_rule.inbound_numbers", &spec.scope.inbound_numbers)?;
-    let remedy =
-        "put it into the numbers of a trunk, and name that trunk in a rule without numbers";
-    numbers::check_without_blocks("dispatch_rule.numbers", &spec.scope.numbers, remedy)?;
+    numbers::check_with_blocks("dispatch_rule.inbound_numbers", &spec.scope.inbound_numbers)?;
+    numbers::check_with_blocks("dispatch_rule.numbers", &spec.scope.numbers)?;
     check_rule_regions(spec)?;
     agent_split::check(spec)?;
     targets::check(spec)?;

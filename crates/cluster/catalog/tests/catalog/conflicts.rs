@@ -47,7 +47,7 @@ fn trunks_conflict_on_called_and_calling_number() {
         (
             (&["+1"], &[]),
             (&["(1)", "+2"], &[]),
-            conflicting("[\"1\" \"+2\"] without AllowedNumbers set"),
+            conflicting("[\"1\"] without AllowedNumbers set"),
         ),
         ((&["+1"], &[]), (&["+2"], &[]), None),
         (
@@ -267,10 +267,14 @@ fn rules_conflict_on_pin_trunk_caller_and_called_number() {
     for (number, (first, second, conflicts)) in cases.into_iter().enumerate() {
         let mut harness = Harness::default();
         let id = harness.rule(first);
+        let shared = match second.scope.numbers.len() {
+            0 | 1 => "",
+            _ => ", using the same number(s) [\"1\"]",
+        };
         let result = harness.submit(&Command::CreateDispatchRule(Box::new(second)));
         let text = format!(
             "Dispatch rule for the same trunk, inbound number, number, and PIN combination already exists in \
-             dispatch rule \"{id}\" \"<blank name>\""
+             dispatch rule \"{id}\" \"<blank name>\"{shared}"
         );
         let expected = conflicts.then(|| Refusal::Conflict {
             other: id.to_string(),

@@ -7,6 +7,7 @@ mod joining;
 mod lending;
 mod lookups;
 mod model;
+mod renames;
 mod route_sets;
 mod routes;
 mod routing;

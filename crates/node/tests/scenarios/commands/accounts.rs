@@ -80,12 +80,9 @@ fn documented_file_applies_and_exports() {
             ("export", 0, "_PASSWORD|stored}"),
             ("export --dir out", 0, "accounts.yaml"),
             ("apply -f out --prune", 0, "No changes"),
-            (
-                "account update ann --user anna --number 102",
-                0,
-                "rings the unknown account \"ann\"",
-            ),
-            ("apply -f in.yaml", 0, "1 added, 0 changed"),
+            ("account update ann --user anna --number 102", 0, "anna"),
+            // The rule has followed the new name, and the file takes that back.
+            ("apply -f in.yaml", 0, "1 added, 1 changed"),
         ],
     );
 }
@@ -135,16 +132,10 @@ fn both_apis_share_catalog_and_page() {
         assert_eq!(users, ["ann", "bob", "cy"]);
         assert!(last["next_page"].is_null() && !first.to_string().contains("hunter"));
     }
-    // Removing the last destination would allow all.
+    // An empty list would allow all.
     let update = json!({"allowed_destinations": {"remove": ["de"]}});
-    assert_eq!(
-        twirp(
-            "UpdateSIPAccount",
-            json!({"sip_account_id": "cy", "update": update})
-        )
-        .0,
-        400
-    );
+    let (_, emptied) = twirp("UpdateSIPAccount", json!({"sip_account_id": "cy", "update": update}));
+    assert_eq!(emptied["allowed_destinations"], json!(["none"]));
     assert_eq!(
         [(); 2].map(|()| rest("DELETE", "/cy", json!({})).0),
         [200, 404]
