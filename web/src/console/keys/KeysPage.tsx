@@ -56,9 +56,9 @@ function Actions({apiKey}: {apiKey: Key}) {
 const COLUMNS: Column<Key>[] = [
   {
     title: "Key",
-    cell: ({id, description, source, configured_at_nodes}) => (
+    cell: ({id, state, description, source, configured_at_nodes}) => (
       <>
-        <span class="fw-medium">{id}</span>
+        <span class="fw-medium">{id}</span> <Badge tone={TONES[state]}>{capitalized(state)}</Badge>
         <small>
           {source === "log"
             ? description
@@ -77,7 +77,6 @@ const COLUMNS: Column<Key>[] = [
       </>
     ),
   },
-  {title: "State", cell: ({state}) => <Badge tone={TONES[state]}>{capitalized(state)}</Badge>},
   {title: "Expires", optional: true, cell: ({expires_at}) => expires_at && dateAndTime(expires_at)},
   {title: "Last used", optional: true, cell: ({last_used_at}) => last_used_at && <Age at={last_used_at} />},
   {title: "Actions", numeric: true, cell: (key) => <Actions apiKey={key} />},
