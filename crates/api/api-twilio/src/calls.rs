@@ -67,7 +67,7 @@ impl Calls {
         let mut request = from_wire::new_call(form)?;
         let from = request.sip_number.clone();
         let to = request.sip_call_to.clone();
-        let shown = PhoneNumber::new(&from);
+        let shown = PhoneNumber::from_checked(&from);
         match from_wire::callee(&to)? {
             Address::Number(_) => request.sip_trunk_id = self.trunk_of(&shown, key)?.to_string(),
             Address::Account(user) => {

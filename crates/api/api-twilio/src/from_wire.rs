@@ -160,9 +160,8 @@ pub(crate) fn callee(to: &str) -> Result<Address, ApiError> {
             ))
         });
     }
-    let number = PhoneNumber::new(to);
-    match number.check() {
-        Ok(()) => Ok(Address::Number(number)),
+    match PhoneNumber::read(to) {
+        Ok(number) => Ok(Address::Number(number)),
         Err(error) => {
             Err(TwilioCode::InvalidTo.with_text(format!("To is not a phone number: {error}")))
         }

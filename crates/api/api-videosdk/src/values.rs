@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
+use tandem_api_base::messages::from_wire::lists::read_pattern;
 use tandem_model::{AllowedAddress, CallerPattern, Headers, PhoneNumber, RuleDirection};
 use utoipa::openapi::RefOr;
 use utoipa::openapi::schema::{Array, Object, Schema, Type};
@@ -143,7 +144,15 @@ impl TryFrom<Vec<String>> for Callers {
     type Error = String;
 
     fn try_from(texts: Vec<String>) -> Result<Self, String> {
-        parse_each(&texts, CallerPattern::try_new).map(Self)
+        parse_each(&texts, |text| {
+            // The catalog judges a text that may be stored.
+            let text = match read_pattern(text) {
+                Ok(clean) => clean,
+                Err(_) if PhoneNumber::is_stored_spelling(text) => text.to_owned(),
+                Err(fault) => return Err(fault.to_string()),
+            };
+            CallerPattern::try_new(&text).map_err(|fault| fault.to_string())
+        }).map(Self)
     }
 }
 
@@ -157,7 +166,7 @@ impl TryFrom<Vec<String>> for Addresses {
     type Error = String;
 
     fn try_from(texts: Vec<String>) -> Result<Self, String> {
-        parse_each(&texts, AllowedAddress::try_new).map(Self)
+        parse_each(&texts, AllowedAddress::try_entry).map(Self)
     }
 }
 
@@ -174,8 +183,7 @@ pub(crate) fn parse_each<T, E: Display>(
 
 /// Reads a number, which must be E.164 apart from separators.
 pub(crate) fn e164(text: &str) -> Result<PhoneNumber, String> {
-    let number = PhoneNumber::new(text);
-    number.check().map_err(|fault| fault.to_string())?;
+    let number = PhoneNumber::read(text).map_err(|fault| fault.to_string())?;
     let digits = number.as_str().strip_prefix('+').unwrap_or_default();
     let is_e164 = E164_DIGITS.contains(&digits.len())
         && digits.bytes().all(|digit| digit.is_ascii_digit())

@@ -1,7 +1,12 @@
 use std::fmt;
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv6Addr};
 
 use ipnet::IpNet;
+
+use crate::list_entry::NONE;
+
+/// The network of [`NONE`]. No packet has a multicast address as its source (RFC 4291 §2.7).
+const NO_SOURCE: IpAddr = IpAddr::V6(Ipv6Addr::new(0xff00, 0, 0, 0, 0, 0, 0, 0));
 
 /// A source address or network that a trunk accepts, with the text that the client wrote.
 #[derive(Clone, PartialEq, Eq)]
@@ -34,6 +39,32 @@ impl AllowedAddress {
             text: text.into(),
             network,
         })
+    }
+
+    /// Like [`Self::try_new`], for an entry of an object's list, which may be [`NONE`].
+    ///
+    /// # Errors
+    /// [`InvalidAddress`].
+    pub fn try_entry(text: &str) -> Result<Self, InvalidAddress> {
+        if text == NONE {
+            return Ok(Self::none());
+        }
+        Self::try_new(text)
+    }
+
+    /// The entry that admits no source.
+    #[must_use]
+    pub fn none() -> Self {
+        Self {
+            text: NONE.into(),
+            network: NO_SOURCE.into(),
+        }
+    }
+
+    /// Whether this entry is [`NONE`].
+    #[must_use]
+    pub fn is_none(&self) -> bool {
+        &*self.text == NONE
     }
 
     /// The text as the client wrote it.

@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 
+use crate::list_entry::NONE;
 use crate::{
     DispatchRuleSpec, InboundTrunkSpec, NumberBlock, PhoneNumber, RuleDirection, TrunkId,
     missing_numbers, number_keys,
@@ -15,7 +16,7 @@ use crate::{
 pub struct CallScope<'a> {
     /// Empty in the scope of a trunk.
     pub trunks: &'a [TrunkId],
-    /// Single numbers.
+    /// Single numbers, prefixes and ranges.
     pub callers: &'a [PhoneNumber],
     /// Single numbers, prefixes and ranges.
     pub called: &'a [PhoneNumber],
@@ -27,14 +28,14 @@ pub struct CallScope<'a> {
 pub struct Combinations<'a> {
     /// Ids of inbound trunks.
     pub trunks: Vec<Option<&'a TrunkId>>,
-    /// Normalized numbers.
+    /// Normalized numbers and stems.
     pub callers: Vec<Option<Cow<'a, str>>>,
     /// Normalized numbers and stems; see [`number_keys`].
     pub called: Vec<Option<Cow<'a, str>>>,
 }
 
 impl<'a> CallScope<'a> {
-    /// `None` for an idle trunk, which matches no call.
+    /// `None` for a trunk that matches no call, because it is idle or has lost its last caller.
     #[must_use]
     pub fn from_trunk(spec: &'a InboundTrunkSpec) -> Option<Self> {
         let is_idle = spec.options.as_ref().is_some_and(|options| options.is_idle);
@@ -43,9 +44,10 @@ impl<'a> CallScope<'a> {
             callers: &spec.allowed_numbers,
             called: &spec.numbers,
         })
+        .filter(Self::has_calls)
     }
 
-    /// `None` for an idle rule, for one that is only a target, and for a rule of outbound calls.
+    /// `None` for a rule that has lost its last number, caller or trunk, for one that is only a target, and for a rule of outbound calls.
     #[must_use]
     pub fn from_rule(spec: &'a DispatchRuleSpec) -> Option<Self> {
         let is_active = spec
@@ -57,6 +59,12 @@ impl<'a> CallScope<'a> {
             callers: &spec.scope.inbound_numbers,
             called: &spec.scope.numbers,
         })
+        .filter(Self::has_calls)
+    }
+
+    fn has_calls(&self) -> bool {
+        !matches!(self.callers, [only] if only.is_none())
+            && !matches!(self.trunks, [only] if only.as_str() == NONE)
     }
 
     /// All combinations of the scope.
@@ -86,8 +94,8 @@ impl<'a> CallScope<'a> {
         let mut parts = Vec::new();
         let trunks = except(self.trunk_keys(), &other.trunk_keys());
         let common_trunks = except(self.trunk_keys(), &trunks);
-        let callers = self.missing_callers(other);
-        let called = self.missing_called(other);
+        let callers = missing_keys(self.callers, other.callers);
+        let called = missing_keys(self.called, other.called);
         if !called.is_empty() {
             parts.push(Combinations {
                 trunks: common_trunks.clone(),
@@ -116,41 +124,32 @@ impl<'a> CallScope<'a> {
     }
 
     fn caller_keys(self) -> Vec<Option<Cow<'a, str>>> {
-        or_wildcard(distinct(self.callers.iter().map(PhoneNumber::normalized)))
+        keys(self.callers)
     }
 
     fn called_keys(self) -> Vec<Option<Cow<'a, str>>> {
-        or_wildcard(distinct(number_keys(self.called)))
+        keys(self.called)
     }
+}
 
-    fn missing_callers(self, other: Self) -> Vec<Option<Cow<'a, str>>> {
-        if self.callers.is_empty() != other.callers.is_empty() {
-            return self.caller_keys();
-        }
-        distinct(
-            missing_numbers(self.callers, other.callers)
-                .into_iter()
-                .map(PhoneNumber::normalized),
-        )
-    }
+fn keys(list: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
+    or_wildcard(distinct(number_keys(list)))
+}
 
-    fn missing_called(self, other: Self) -> Vec<Option<Cow<'a, str>>> {
-        if self.called.is_empty() != other.called.is_empty() {
-            return self.called_keys();
-        }
-        let is_block = |entry: &&PhoneNumber| NumberBlock::of(entry).is_some();
-        let entries = missing_numbers(self.called, other.called);
-        let has_blocks = entries.iter().any(is_block);
-        let keys = distinct(number_keys(entries));
-        if !has_blocks {
-            return keys;
-        }
-        // Different ranges may have stems in common.
-        except(
-            keys,
-            &distinct(number_keys(other.called.iter().filter(is_block))),
-        )
+/// The keys of `list` that `other` lacks.
+fn missing_keys<'a>(list: &'a [PhoneNumber], other: &'a [PhoneNumber]) -> Vec<Option<Cow<'a, str>>> {
+    if list.is_empty() != other.is_empty() {
+        return keys(list);
     }
+    let is_block = |entry: &&PhoneNumber| NumberBlock::of(entry).is_some();
+    let entries = missing_numbers(list, other);
+    let has_blocks = entries.iter().any(is_block);
+    let keys = distinct(number_keys(entries));
+    if !has_blocks {
+        return keys;
+    }
+    // Different ranges may have stems in common.
+    except(keys, &distinct(number_keys(other.iter().filter(is_block))))
 }
 
 fn distinct<T: Ord>(values: impl IntoIterator<Item = T>) -> Vec<Option<T>> {

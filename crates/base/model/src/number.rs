@@ -7,6 +7,9 @@ use std::net::Ipv4Addr;
 
 use smol_str::SmolStr;
 
+/// The most digits of a number or a block. E.164 has 15, but the extensions of a PBX may make a number longer.
+pub(crate) const MAX_DIGITS: usize = 18;
+
 /// Code points of the digit zero in every script of Unicode 16; the digits one to nine follow each.
 const ZEROS: [u32; 76] = [
     0x30, 0x660, 0x6f0, 0x7c0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66,
@@ -44,10 +47,53 @@ pub enum InvalidNumber {
     /// The text has no digit and no letter.
     #[error("a phone number needs digits, such as +14155550100")]
     Empty,
+    /// A word for a missing value, such as `n/a`.
+    #[error("it stands for a missing value: write the number, or leave it out")]
+    Placeholder,
+    /// A form such as `4.93023E+11`.
+    #[error("it is in scientific notation, so digits are lost: format the column as text, and enter the number again")]
+    Scientific,
+    /// A form such as `493023125123.0`.
+    #[error("it has a decimal fraction, as a spreadsheet writes it: format the column as text, and write the number with + and its country code")]
+    Decimal,
+    /// The result of a formula such as `+1-415-555-0100`.
+    #[error("it is negative, as when a spreadsheet has subtracted its parts: format the column as text, and enter the number again")]
+    Negative,
+    /// Several numbers in one text.
+    #[error("it has more than one number, or an unknown part behind a ; or /: write each number in full, as an entry of its own")]
+    Several,
+    /// The number has this many digits.
+    #[error("it has {0} digits, so two numbers may have run together: separate them by a comma")]
+    TooLong(usize),
+    /// A form such as `4155550100x12`.
+    #[error("it has an extension, which a call cannot dial with the number: remove it")]
+    Extension,
+    /// A form such as `+49 030 123456`.
+    #[error("it has a 0 behind its country code, which is only dialled within the country: remove the 0")]
+    NationalPrefix,
+    /// A malformed range.
+    #[error(transparent)]
+    Range(#[from] InvalidBlock),
+}
+
+/// Why a text is not a range of numbers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum InvalidBlock {
+    /// An end lacks its `+`, has other characters than digits, or is too long.
+    #[error(
+        "both ends of a range are + and at most {MAX_DIGITS} digits: write it like +15105550100..+15105550149"
+    )]
+    End,
+    /// The ends have different lengths.
+    #[error("the ends of a range must have the same number of digits: write both in full")]
+    Length,
+    /// The first end is the greater one.
+    #[error("the range ends before it begins: write the lower number first")]
+    Order,
 }
 
 impl PhoneNumber {
-    /// Accepts any text, as the numbers of incoming calls may be malformed; [`Self::check`] validates it.
+    /// Accepts any text, as the numbers of incoming calls may be malformed. A text from a user needs [`Self::read`].
     #[must_use]
     pub fn new(text: &str) -> Self {
         Self::from_cleaned(&cleaned(text))
@@ -203,7 +249,7 @@ fn unescaped(text: &str) -> Option<String> {
 }
 
 /// Extracts the number or user from a text that may be a URI: `tel:+1…`, `<sip:+1…@host>`.
-fn without_uri(text: &str) -> &str {
+pub(crate) fn without_uri(text: &str) -> &str {
     let around = |letter: char| letter.is_whitespace() || is_invisible(letter);
     let text = text.trim_matches(around);
     let bare = text

@@ -1,4 +1,4 @@
-//! Prefixes and ranges among the numbers of an inbound trunk.
+//! Prefixes and ranges in lists of numbers.
 //!
 //! A *block* is one such prefix or range. It is stored as *stems*: leading digits, with the length of the whole number
 //! in the case of a range. The range `+4930100..+4930119` has the stems `493010` and `493011`, both for numbers of 7
@@ -9,31 +9,12 @@
 
 use std::borrow::Cow;
 
-use crate::PhoneNumber;
-use crate::number::cleaned;
-
-/// The most digits of a block. E.164 has 15, but the extensions of a PBX may make a number longer.
-const MAX_DIGITS: usize = 18;
+use crate::number::{MAX_DIGITS, cleaned};
+use crate::{InvalidBlock, PhoneNumber};
 
 /// The numbers with one prefix, written `+1510555*`, or within a range, written `+15105550100..+15105550149`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct NumberBlock(Vec<Stem>);
-
-/// Why a text is not a range of numbers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum InvalidBlock {
-    /// An end lacks its `+`, has other characters than digits, or is too long.
-    #[error(
-        "both ends of a range are + and at most {MAX_DIGITS} digits: write it like +15105550100..+15105550149"
-    )]
-    End,
-    /// The ends have different lengths.
-    #[error("the ends of a range must have the same number of digits: write both in full")]
-    Length,
-    /// The first end is the greater one.
-    #[error("the range ends before it begins: write the lower number first")]
-    Order,
-}
 
 /// The numbers that begin with the same digits. A prefix is one stem, and a range is made of several, so that an index
 /// finds both by hashing.
@@ -52,7 +33,7 @@ pub struct StemForm {
 }
 
 impl NumberBlock {
-    /// Reads an entry of a trunk's numbers; `None` for a single number, a short code such as `1234*`, or a SIP user.
+    /// Reads an entry of a list; `None` for a single number, a short code such as `1234*`, or a SIP user.
     #[must_use]
     pub fn parse(entry: &PhoneNumber) -> Option<Result<Self, InvalidBlock>> {
         let text = entry.as_str();
@@ -97,8 +78,16 @@ impl NumberBlock {
     /// Whether the block has a number, given as [`normalize`](crate::normalize) spells it.
     #[must_use]
     pub fn contains(&self, number: &str) -> bool {
-        let is_of = |stem: &Stem| stem.form().leading(number) == Some(&stem.digits);
-        self.0.iter().any(is_of)
+        self.form_with(number).is_some()
+    }
+
+    /// The form of the stem that has a normalised number.
+    #[must_use]
+    pub fn form_with(&self, number: &str) -> Option<StemForm> {
+        self.0
+            .iter()
+            .find(|stem| stem.form().leading(number) == Some(&stem.digits))
+            .map(Stem::form)
     }
 }
 
@@ -150,7 +139,7 @@ impl StemForm {
     }
 }
 
-/// The texts under which indexes keep the numbers of an inbound trunk: each single number normalised, and the keys of
+/// The texts under which indexes keep a list of numbers: each single number normalised, and the keys of
 /// each block's stems.
 #[must_use]
 pub fn number_keys<'a>(entries: impl IntoIterator<Item = &'a PhoneNumber>) -> Vec<Cow<'a, str>> {

@@ -1,7 +1,8 @@
 use std::fmt;
 
-use crate::normalize;
+use crate::list_entry::NONE;
 use crate::number::cleaned;
+use crate::{PhoneNumber, normalize};
 
 /// A calling number in an allow-list, or a pattern in which each `*` matches any characters.
 ///
@@ -65,7 +66,10 @@ impl CallerPattern {
     /// Whether the pattern matches a caller, given as [`normalize`] spells numbers.
     #[must_use]
     pub fn takes(&self, caller: &str) -> bool {
-        matches_pattern(&self.normalized, caller)
+        if self.text.contains("..") {
+            return PhoneNumber::new(&self.text).covers(caller);
+        }
+        &*self.text != NONE && matches_pattern(&self.normalized, caller)
     }
 }
 

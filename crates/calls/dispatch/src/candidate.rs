@@ -70,6 +70,12 @@ impl Candidate {
             .cmp(&key(other))
             .then_with(|| rank(&self.rule).cmp(&rank(&other.rule)))
     }
+
+    /// Whether this candidate, which a wider entry has matched, still comes before that of a `narrower` one.
+    pub(crate) fn beats(&self, narrower: &Self) -> bool {
+        let key = |one: &Self| (one.numbers.shape(), one.pin.is_none(), one.rule.spec.priority());
+        key(self) != key(narrower) && self.order(narrower).is_lt()
+    }
 }
 
 /// The rule that a search found.
@@ -164,19 +170,20 @@ fn half(tag: PinTag) -> NonZeroU64 {
 /// first, and the rest is the order of their candidates.
 #[must_use]
 pub fn precedence(one: &DispatchRule, other: &DispatchRule) -> Ordering {
-    let key = |rule: &DispatchRule| {
-        let scope = &rule.spec.scope;
-        let wildcards =
-            u8::from(scope.numbers.is_empty()) + u8::from(scope.inbound_numbers.is_empty());
-        (
-            scope.trunk_ids.is_empty(),
-            wildcards,
-            rule.spec.pin.is_none(),
-        )
-    };
-    key(one)
-        .cmp(&key(other))
+    standing(one)
+        .cmp(&standing(other))
         .then_with(|| rank(one).cmp(&rank(other)))
+}
+
+/// The first criteria of [`precedence`]. If these are equal, an exact number comes before a prefix or a range.
+pub(crate) fn standing(rule: &DispatchRule) -> impl Ord + use<> {
+    let scope = &rule.spec.scope;
+    (
+        scope.trunk_ids.is_empty(),
+        u8::from(scope.numbers.is_empty()) + u8::from(scope.inbound_numbers.is_empty()),
+        rule.spec.pin.is_none(),
+        Reverse(rule.spec.priority()),
+    )
 }
 
 /// The last criteria of the order, where the smallest value wins: higher priority, then kind, room name or prefix, and

@@ -59,6 +59,9 @@ impl Recorder for Considered {
     const IS_RECORDING: bool = true;
 
     fn trunk(&mut self, id: &TrunkId, outcome: Outcome) {
+        if self.trunks.iter().any(|(known, _)| known == id) {
+            return;
+        }
         if self.trunks.len() < MAX_CONSIDERED {
             self.trunks.push((id.clone(), outcome));
         } else {
@@ -67,6 +70,10 @@ impl Recorder for Considered {
     }
 
     fn rule(&mut self, id: &DispatchRuleId, outcome: Outcome) {
+        // A rule is found once for each prefix or range that could have the call's numbers.
+        if self.rules.iter().any(|(known, _)| known == id) {
+            return;
+        }
         if self.rules.len() < MAX_CONSIDERED {
             self.rules.push((id.clone(), outcome));
         } else {

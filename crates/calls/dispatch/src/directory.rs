@@ -5,6 +5,7 @@
 
 mod index;
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
@@ -14,7 +15,7 @@ use tandem_model::{ACCOUNTS_TRUNK, DispatchRule, InboundTrunk, NumberBlock, Phon
 
 pub use self::index::{ANY_NUMBER, NumberIndex};
 use self::index::{Owner, spelling};
-use crate::candidate::precedence;
+use crate::candidate::{precedence, standing};
 use crate::formats::NormalizedNumbers;
 use crate::{BuiltInRule, CallsWithoutTrunk, Matcher, Refusal, Routing};
 
@@ -180,6 +181,7 @@ impl<'a> NumberDirectory<'a> {
                 .map(PhoneNumber::normalized)
                 .unwrap_or_default(),
             called: number.into(),
+            is_private: false,
         };
         spec.allowed_addresses
             .iter()
@@ -229,18 +231,22 @@ impl<'a> NumberDirectory<'a> {
 
     /// All rules for a trunk and a number, best first.
     fn candidates(&self, trunk: &str, number: &str) -> Vec<&'a DispatchRule> {
-        let mut rules: Vec<_> = [
-            self.listing(trunk, number),
-            self.listing(trunk, ANY_NUMBER),
-            self.listing("", number),
-            self.listing("", ANY_NUMBER),
-        ]
-        .into_iter()
-        .flatten()
-        .collect();
-        rules.sort_by(|one, other| precedence(one, other));
-        rules.dedup_by(|one, other| one.id == other.id);
-        rules
+        let mut blocks = Vec::from_iter(self.index.numbers.blocks_with(number));
+        blocks.sort_by_cached_key(|block| {
+            Reverse(NumberBlock::of(&PhoneNumber::new(block)).and_then(|block| block.form_with(number)))
+        });
+        let mut rules = Vec::new();
+        for (width, entry) in [number].into_iter().chain(blocks).enumerate() {
+            let listing = self.listing(trunk, entry).chain(self.listing("", entry));
+            rules.extend(listing.map(|rule| (width, rule)));
+        }
+        let general = self.listing(trunk, ANY_NUMBER).chain(self.listing("", ANY_NUMBER));
+        rules.extend(general.map(|rule| (0, rule)));
+        rules.sort_by(|(width, one), (other_width, other)| {
+            (standing(one), width).cmp(&(standing(other), other_width)).then_with(|| precedence(one, other))
+        });
+        let mut seen = BTreeSet::new();
+        rules.into_iter().map(|(_, rule)| rule).filter(|rule| seen.insert(&rule.id)).collect()
     }
 
     /// The rules that list exactly this trunk and this number.

@@ -1,6 +1,7 @@
 //! Makes the *entry* of a call that a dispatch rule has taken: the room that the caller enters, and the identity, name,
 //! metadata and attributes of its participant there.
 
+use tandem_model::list_entry::is_withheld;
 use tandem_model::{
     Account, Attributes, CallId, DispatchRule, IdSuffix, InboundTrunk, InvalidRoomName,
     MediaConfig, RoomName, RuleKind, attribute,
@@ -85,7 +86,7 @@ pub fn entry(
     let room = room_name(rule, attempt, suffix)?;
     // A participant replaces an earlier one with the same identity. Anonymous callers would all have the same, so they
     // get the id of their call.
-    let identity = if is_anonymous(attempt.caller) {
+    let identity = if is_withheld(attempt.caller) {
         call_id.as_str()
     } else if is_hidden {
         &key.pseudonym(attempt.caller)
@@ -139,7 +140,7 @@ pub fn room_name(
     suffix: IdSuffix,
 ) -> Result<RoomName, InvalidRoomName> {
     let is_individual = matches!(rule.spec.kind, RuleKind::Individual { .. });
-    let lacks_number = is_individual && is_anonymous(attempt.caller);
+    let lacks_number = is_individual && is_withheld(attempt.caller);
     let suffix = (has_unique_room(rule) || lacks_number).then_some(suffix);
     let (prefix, number) = match &rule.spec.kind {
         RuleKind::Direct { room_name } => return Ok(room_name.clone()),
@@ -151,21 +152,6 @@ pub fn room_name(
         RuleKind::Random { room_prefix } => (room_prefix, ""),
     };
     RoomName::try_new(&joined(prefix, number, suffix))
-}
-
-/// Whether the user in From is missing, or is a word that carriers write in place of a withheld number (RFC 3323 §4.1.1.3).
-pub(crate) fn is_anonymous(caller: &str) -> bool {
-    const PLACEHOLDERS: [&str; 6] = [
-        "",
-        "anonymous",
-        "private",
-        "restricted",
-        "unavailable",
-        "unknown",
-    ];
-    PLACEHOLDERS
-        .iter()
-        .any(|word| caller.trim().eq_ignore_ascii_case(word))
 }
 
 fn hides(rule: &DispatchRule, attempt: &Attempt<'_>) -> bool {

@@ -177,6 +177,8 @@ pub(crate) fn read_in_format<'a>(number: &'a str, format: ReceivedFormat<'_>) ->
 pub(crate) struct NormalizedNumbers<'a> {
     pub(crate) caller: Cow<'a, str>,
     pub(crate) called: Cow<'a, str>,
+    /// As in [`Attempt`].
+    pub(crate) is_private: bool,
 }
 
 impl<'a> NormalizedNumbers<'a> {
@@ -185,6 +187,7 @@ impl<'a> NormalizedNumbers<'a> {
         Self {
             caller: normalize(call.caller),
             called: normalize(call.called),
+            is_private: call.is_private,
         }
     }
 
@@ -193,6 +196,7 @@ impl<'a> NormalizedNumbers<'a> {
         Self {
             caller: read_in_format(call.caller, format),
             called: read_in_format(call.called, format),
+            is_private: call.is_private,
         }
     }
 }

@@ -81,6 +81,14 @@ impl Hasher {
         }
     }
 
+    /// The numbers of a call with another caller, such as a stem of the real one.
+    pub(crate) fn with_caller(&self, call: Numbers, caller: &str) -> Numbers {
+        Numbers {
+            called: call.called,
+            ..self.numbers(Some(caller), None)
+        }
+    }
+
     /// Hashes each pair of a caller and a called number. The trunks are ignored.
     pub(crate) fn pairs(&self, parts: &[Combinations<'_>]) -> Vec<Numbers> {
         let mut pairs = Vec::new();
@@ -140,6 +148,14 @@ impl Numbers {
             && (self.called == ANY || self.called == call.called)
     }
 
+    /// This called number, with the caller of `other`.
+    pub(crate) fn with_caller_of(self, other: Self) -> Self {
+        Self {
+            caller: other.caller,
+            ..self
+        }
+    }
+
     /// Whether the called number is specified.
     pub(crate) fn names_called(self) -> bool {
         self.called != ANY
@@ -162,6 +178,11 @@ impl Shape {
     /// Whether the shape specifies the called number.
     pub(crate) fn names_called(self) -> bool {
         matches!(self, Self::Both | Self::Called)
+    }
+
+    /// Whether the shape specifies the caller.
+    pub(crate) fn names_caller(self) -> bool {
+        matches!(self, Self::Both | Self::Caller)
     }
 
     /// The number of wildcards. Each adds 1,000 to a rule's priority value in LiveKit, where lower wins.

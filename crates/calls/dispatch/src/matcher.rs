@@ -12,6 +12,7 @@
 mod dial_plan;
 mod lent;
 mod reading;
+mod rule_search;
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -28,7 +29,7 @@ use crate::key::{Hasher, Key, Numbers, Shape, Shapes};
 use crate::listed_networks::ListedNetworks;
 use crate::map::Map;
 use crate::options::{Caller, takes_calls};
-use crate::rule_set::{RuleSet, RuleSets, best_admitting};
+use crate::rule_set::RuleSet;
 use crate::rules::Rules;
 use crate::stem_forms::StemForms;
 use crate::trie::Trie;
@@ -57,7 +58,12 @@ pub struct Matcher {
     restricted: Map<u32>,
     formats: Formats,
     number_headers: NumberHeaders,
+    /// Of the called numbers of trunks.
     stem_forms: StemForms,
+    /// Of the called numbers of rules.
+    rule_stem_forms: StemForms,
+    /// Of the callers of trunks and rules.
+    caller_stem_forms: StemForms,
     listed: ListedNetworks,
     rules: Rules,
     /// For the accounts, the countries of their trunks, and the reserved numbers.
@@ -86,6 +92,8 @@ impl Matcher {
             formats: Formats::default(),
             number_headers: NumberHeaders::default(),
             stem_forms: StemForms::default(),
+            rule_stem_forms: StemForms::default(),
+            caller_stem_forms: StemForms::default(),
             listed: ListedNetworks::default(),
             rules: Rules::default(),
             catalog: ProjectCatalog::default(),
@@ -225,7 +233,7 @@ impl Matcher {
                 (Verdict::Refuse(Refusal::NoTrunk), None)
             }
             Ok(trunk) => {
-                let rule = self.find_rule(trunk, call, caller, attempt.pin, recorder);
+                let rule = self.find_rule(trunk, &self.rule_query(call, &numbers.called, caller, attempt.pin), recorder);
                 let verdict = self.verdict(rule, trunk.is_some(), attempt.pin);
                 (self.or_direct_inward(verdict, &numbers.called), trunk)
             }
@@ -242,22 +250,39 @@ impl Matcher {
         numbers: &'n NormalizedNumbers<'_>,
         source: IpAddr,
     ) -> (Numbers, Caller<'n>) {
-        let NormalizedNumbers { caller, called } = numbers;
-        let number = &**caller;
-        let call = self.hasher.numbers(Some(number), Some(called));
-        (call, Caller { number, source })
+        let call = self.hasher.numbers(Some(&numbers.caller), Some(&numbers.called));
+        (call, Caller::new(numbers, source))
+    }
+
+    /// The numbers of a call with each other key that a list may have for its caller, the narrowest first.
+    fn caller_variants(&self, call: Numbers, caller: Caller<'_>) -> Vec<Numbers> {
+        let variant = |key: String| self.hasher.with_caller(call, &key);
+        let mut variants: Vec<_> = caller.aliases().map(variant).collect();
+        variants.extend(self.caller_stem_forms.keys_of(caller.number).map(variant));
+        for alias in caller.aliases() {
+            variants.extend(self.caller_stem_forms.keys_of(&alias).map(variant));
+        }
+        variants
     }
 
     /// The keys under which the trunks of a call are indexed: those that name the called number, then those with a block
     /// that has it, the narrowest first, then those for any number. In each group, those that name the caller come first.
-    fn trunk_keys(&self, call: Numbers, called: &str) -> impl Iterator<Item = Key> {
+    fn trunk_keys(&self, call: Numbers, called: &str, callers: &[Numbers]) -> impl Iterator<Item = Key> {
         let shapes = self.trunk_shapes;
-        let named = self.called_as(call, called).flat_map(move |numbers| {
-            let shapes = shapes.present().filter(|shape| shape.names_called());
-            shapes.map(move |shape| numbers.key(shape))
-        });
-        let others = shapes.present().filter(|shape| !shape.names_called());
-        named.chain(others.map(move |shape| call.key(shape)))
+        let keys = move |numbers: Numbers, names_called: bool| {
+            shapes
+                .present()
+                .filter(move |shape| shape.names_called() == names_called)
+                .flat_map(move |shape| {
+                    let callers = if shape.names_caller() { callers } else { &[] };
+                    std::iter::once(numbers)
+                        .chain(callers.iter().map(move |other| numbers.with_caller_of(*other)))
+                        .map(move |numbers| numbers.key(shape))
+                })
+        };
+        self.called_as(call, called)
+            .flat_map(move |numbers| keys(numbers, true))
+            .chain(keys(call, false))
     }
 
     /// The hashed numbers of a call, followed by one variant for each stem that could contain the called number. In a
@@ -280,7 +305,8 @@ impl Matcher {
         let mut chosen = None;
         let mut is_source_refused = false;
         let mut is_caller_refused = false;
-        for key in self.trunk_keys(call, called) {
+        let callers = self.caller_variants(call, caller);
+        for key in self.trunk_keys(call, called, &callers) {
             let mut has_trunk = false;
             let mut is_source_known = false;
             for trunk in self.trunk_index.get(key, &self.trunks) {
@@ -318,74 +344,6 @@ impl Matcher {
         } else {
             Ok(chosen)
         }
-    }
-
-    /// Finds the best rule: rules of the trunk first, then rules without trunks. If no rule admits the caller, the
-    /// refusal is that of the best rule that matched otherwise.
-    fn find_rule<'m, R: Recorder>(
-        &'m self,
-        trunk: Option<TrunkMatch<'m>>,
-        call: Numbers,
-        caller: Caller<'_>,
-        pin: PinInput,
-        recorder: &mut R,
-    ) -> Result<Option<Found<'m>>, Refusal> {
-        let mut refusal = None;
-        // An unrestricted best rule is taken at once. All candidates are read only if the best one has allow-lists.
-        type Sets<'f, 'm> = &'f dyn Fn() -> RuleSets<'m>;
-        let mut admitted = |first: Option<Found<'m>>, sets: Sets<'_, 'm>| {
-            let best = match first {
-                Some(first) if first.is_restricted() => {
-                    best_admitting(sets(), call, caller, pin, &mut refusal)
-                }
-                first => first,
-            };
-            if R::IS_RECORDING {
-                let rule = best.map(|found| &**found.rule());
-                if let Some(rule) = rule {
-                    recorder.rule(&rule.id, Outcome::Chosen);
-                }
-                for set in sets().into_iter().flatten() {
-                    set.record(call, rule, caller, pin, recorder);
-                }
-            }
-            best
-        };
-        if let Some(trunk) = trunk {
-            let sets = || self.rules.of_call(trunk.trunk_key(), call);
-            let best = admitted(self.best_of_trunk(trunk, call, pin), &sets);
-            if best.is_some() {
-                return Ok(best);
-            }
-        }
-        let rules = self.rules.without_trunks();
-        let best = rules.and_then(|rules| rules.best(call, pin));
-        match (admitted(best, &|| [rules, None]), refusal) {
-            (None, Some(refusal)) => Err(refusal),
-            (best, _) => Ok(best),
-        }
-    }
-
-    /// The best rule of a trunk: from its index entry, and from `rules` for the rules that the entry does not have.
-    fn best_of_trunk<'m>(
-        &'m self,
-        entry: TrunkMatch<'m>,
-        call: Numbers,
-        pin: PinInput,
-    ) -> Option<Found<'m>> {
-        let here = entry.best(call, pin);
-        if entry.has_number_rules() && entry.has_trunk_rules() {
-            return here;
-        }
-        let trunk = entry.trunk_key();
-        let of_number = || self.rules.of_number(trunk, call);
-        let of_number = (!entry.has_number_rules()).then(of_number);
-        let of_trunk = || self.rules.of_trunk(trunk);
-        let of_trunk = (!entry.has_trunk_rules()).then(of_trunk);
-        let elsewhere = [of_number, of_trunk].into_iter().flatten().flatten();
-        let elsewhere = elsewhere.filter_map(|rules| rules.best(call, pin));
-        let order = |one: &Found<'_>, other: &Found<'_>| one.candidate.order(other.candidate);
-        here.into_iter().chain(elsewhere).min_by(order)
     }
 
     /// Turns the result of the search for a rule into a verdict. `has_trunk` only chooses the refusal if no rule was found.
@@ -439,9 +397,11 @@ impl Matcher {
         if let Some(new) = new {
             self.index_difference(new, old.filter(|_| keeps_entries), true);
         }
-        let [old, new] =
-            [old, new].map(|filter| filter.map_or(&[][..], |filter| &filter.trunk.spec.numbers));
+        let specs = [old, new].map(|filter| filter.map(|filter| &filter.trunk.spec));
+        let [old, new] = specs.map(|spec| spec.map_or(&[][..], |spec| &spec.numbers));
         self.stem_forms.replace(old, new);
+        let [old, new] = specs.map(|spec| spec.map_or(&[][..], |spec| &spec.allowed_numbers));
+        self.caller_stem_forms.replace(old, new);
     }
 
     /// Adds or removes one version of a trunk, except under the keys that the `other` version also has.
@@ -498,6 +458,10 @@ impl Matcher {
         for part in &changed {
             self.refresh_entries(part);
         }
+        let [old, new] = [old.as_ref(), rule]
+            .map(|rule| rule.and_then(|rule| CallScope::from_rule(&rule.spec)).unwrap_or_default());
+        self.rule_stem_forms.replace(old.called, new.called);
+        self.caller_stem_forms.replace(old.callers, new.callers);
     }
 
     /// Rebuilds the trunk entries that cache the rules of these combinations.

@@ -2,9 +2,11 @@
 
 use std::net::IpAddr;
 
-use tandem_model::{AllowedAddress, CallScope, CallerPattern, DispatchRule, RuleOptions};
+use tandem_model::list_entry::{WITHHELD, is_withheld};
+use tandem_model::{AllowedAddress, CallScope, CallerPattern, DispatchRule, PhoneNumber, RuleOptions};
 
 use crate::Outcome;
+use crate::formats::NormalizedNumbers;
 
 /// The caller of an inbound call.
 #[derive(Clone, Copy)]
@@ -12,6 +14,34 @@ pub(crate) struct Caller<'a> {
     /// The normalised number.
     pub(crate) number: &'a str,
     pub(crate) source: IpAddr,
+    is_withheld: bool,
+}
+
+impl<'a> Caller<'a> {
+    /// A caller who asks for privacy withholds the number, even if the carrier passes it on (RFC 5079 §3).
+    pub(crate) fn new(numbers: &'a NormalizedNumbers<'_>, source: IpAddr) -> Self {
+        Self {
+            number: &numbers.caller,
+            source,
+            is_withheld: numbers.is_private || is_withheld(&numbers.caller),
+        }
+    }
+
+    /// The other texts under which lists have this caller. Nearly all callers have none.
+    pub(crate) fn aliases(self) -> impl Iterator<Item = String> + use<> {
+        let international = self.number.strip_prefix("+00").map(|digits| format!("+{digits}"));
+        let withheld = (self.is_withheld && self.number != WITHHELD).then(|| WITHHELD.to_owned());
+        international.into_iter().chain(withheld)
+    }
+
+    /// Whether a list of callers admits this one. The index gives the same result without reading the list.
+    pub(crate) fn passes(self, entries: &[PhoneNumber]) -> bool {
+        entries.is_empty() || self.is_any(|text| entries.iter().any(|entry| entry.covers(text)))
+    }
+
+    fn is_any(self, is_listed: impl Fn(&str) -> bool) -> bool {
+        is_listed(self.number) || self.aliases().any(|alias| is_listed(&alias))
+    }
 }
 
 /// The reason why a list rejects a caller; `None` if it admits the caller. Empty lists admit every caller.
@@ -24,7 +54,7 @@ pub(crate) fn rejection(
     if !sources.is_empty() && !sources.iter().any(takes_source) {
         return Some(Outcome::SourceNotAllowed);
     }
-    let takes = |pattern: &CallerPattern| pattern.takes(caller.number);
+    let takes = |pattern: &CallerPattern| caller.is_any(|text| pattern.takes(text));
     (!callers.is_empty() && !callers.iter().any(takes)).then_some(Outcome::CallerNotAllowed)
 }
 

@@ -97,6 +97,20 @@ impl RuleSet {
         best.map(Found::new)
     }
 
+    /// The candidates without a PIN for a call with these numbers. A bucket has at most one, so its PINs are not read.
+    pub(crate) fn without_pin(&self, call: Numbers) -> Vec<&Candidate> {
+        match self {
+            Self::Few(few) => few
+                .iter()
+                .filter(|one| one.numbers.admit(call) && one.fits(PinInput::Skipped))
+                .collect(),
+            Self::Many(many) => many
+                .buckets(call)
+                .filter_map(|bucket| bucket.best(PinInput::Skipped))
+                .collect(),
+        }
+    }
+
     fn candidates(&self, call: Numbers) -> Vec<&Candidate> {
         let mut candidates: Vec<_> = match self {
             Self::Few(few) => few.iter().collect(),

@@ -38,9 +38,12 @@ impl Rules {
         self.of_trunk.get(trunk)
     }
 
-    /// All rules of a trunk that can match a call.
-    pub(crate) fn of_call(&self, trunk: Key, call: Numbers) -> RuleSets<'_> {
-        [self.of_number(trunk, call), self.of_trunk(trunk)]
+    /// All rules of a trunk that can match a call; for `None`, the rules without trunks.
+    pub(crate) fn of_call(&self, trunk: Option<Key>, call: Numbers) -> RuleSets<'_> {
+        match trunk {
+            Some(trunk) => [self.of_number(trunk, call), self.of_trunk(trunk)],
+            None => [self.without_trunks(), None],
+        }
     }
 
     /// The rules without trunks.

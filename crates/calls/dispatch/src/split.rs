@@ -8,21 +8,11 @@ use std::borrow::Cow;
 
 use sha2::{Digest as _, Sha256};
 use tandem_catalog::ProjectCatalog;
+use tandem_model::list_entry::is_withheld;
 use tandem_model::{
     AgentDispatch, AgentSplitTarget, CallId, DispatchRule, Fallback, ReasonCode, Region, Split,
     normalize,
 };
-
-use crate::entry::is_anonymous;
-
-/// ANONYMOUS, BLOCKED, RESTRICTED, UNAVAILABLE and UNKNOWN on a keypad, which some carriers send for a withheld number.
-const KEYPAD_WORDS: [&str; 5] = [
-    "266696687",
-    "2562533",
-    "7378742833",
-    "86282452253",
-    "8656696",
-];
 
 /// The facts of a call that decide its side.
 #[derive(Clone, Copy, Debug)]
@@ -63,14 +53,6 @@ impl<'a> SplitCall<'a> {
             .min_by(|(_, one), (_, other)| one.total_cmp(other))
             .map(|(index, _)| index)
     }
-}
-
-/// Whether many callers share this text in place of their numbers.
-pub(crate) fn is_withheld(caller: &str) -> bool {
-    let digits = caller.trim_start_matches('+');
-    is_anonymous(caller)
-        || digits.bytes().all(|digit| digit == b'0')
-        || KEYPAD_WORDS.contains(&digits)
 }
 
 /// A number between 0 and 1, both excluded, that depends only on the arguments.

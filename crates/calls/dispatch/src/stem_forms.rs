@@ -1,20 +1,20 @@
-//! Finds the prefixes and ranges of trunks that contain a called number, by hashing.
+//! Finds the prefixes and ranges that contain a number, by hashing.
 //!
 //! A *stem* stands for all numbers that begin with the same digits. A prefix such as `+1510555*` is one stem, and a
 //! range is made of several. The *form* of a stem is its count of leading digits, and the length of its numbers if that
-//! is fixed. Cutting a called number to a form gives the only stem of that form that can contain it.
+//! is fixed. Cutting a number to a form gives the only stem of that form that can contain it.
 
 use std::collections::BTreeMap;
 
 use tandem_model::{NumberBlock, NumberDiff, PhoneNumber, StemForm};
 
-/// The forms of the stems in all trunks' prefixes and ranges, each with a count of its stems. A called number is looked
-/// up once for each form, however many trunks there are.
+/// The forms of the stems in one kind of list, each with a count of its stems. A number is looked up once for each
+/// form, however many lists there are.
 #[derive(Clone, Default)]
 pub(crate) struct StemForms(BTreeMap<StemForm, u32>);
 
 impl StemForms {
-    /// Replaces the stems of a trunk's numbers.
+    /// Replaces the stems of one list.
     pub(crate) fn replace(&mut self, old: &[PhoneNumber], new: &[PhoneNumber]) {
         let diff = NumberDiff::new(old, new);
         self.update_count(diff.removed, false);
@@ -36,10 +36,10 @@ impl StemForms {
     }
 
     /// The index keys of the stems that would contain this normalised number, the narrowest first.
-    pub(crate) fn keys_of(&self, called: &str) -> impl Iterator<Item = String> {
+    pub(crate) fn keys_of(&self, number: &str) -> impl Iterator<Item = String> {
         self.0
             .keys()
             .rev()
-            .filter_map(move |form| form.key_of(called))
+            .filter_map(move |form| form.key_of(number))
     }
 }

@@ -96,6 +96,7 @@ impl TrunkFilter {
         let has_blocks = spec
             .numbers
             .iter()
+            .chain(&spec.allowed_numbers)
             .any(|number| NumberBlock::of(number).is_some());
         Self {
             trunk: Arc::clone(trunk),

@@ -7,6 +7,7 @@ use std::io;
 use std::str::FromStr;
 
 use serde::{Serialize, Serializer};
+use tandem_model::list_entry::NONE;
 use tandem_user_files::{read_text, read_text_file};
 
 use super::list_text::split;
@@ -19,6 +20,26 @@ impl<T: From<String>> FromStr for List<T> {
     type Err = String;
 
     fn from_str(value: &str) -> Result<Self, String> {
+        Self::parse_or(value, "name at least one entry")
+    }
+}
+
+impl<T: From<String>> List<T> {
+    /// For a list that matches everything while it is empty. The node reads the entries `any` and `none`.
+    pub(crate) fn parse_filter(value: &str) -> Result<Self, String> {
+        Self::parse_or(value, "write any to match everything, or none to match nothing")
+    }
+
+    /// For a list that grants only its entries. `none` is the list without any.
+    pub(crate) fn parse_or_none(value: &str) -> Result<Self, String> {
+        match value {
+            NONE => Ok(Self(Vec::new())),
+            _ => Self::parse_or(value, "write none to remove all entries"),
+        }
+    }
+
+    /// `remedy` is that for an empty list.
+    fn parse_or(value: &str, remedy: &str) -> Result<Self, String> {
         let text = match value.strip_prefix('@') {
             Some("-") => read_text(io::stdin()),
             Some(path) => read_text_file(path),
@@ -27,13 +48,11 @@ impl<T: From<String>> FromStr for List<T> {
         let entries = split(&text.map_err(|error| format!("it cannot be read: {error}"))?)?;
         // An export that has failed, or an unset variable, must not become a list that matches everything.
         if entries.is_empty() {
-            return Err("the list is empty: name at least one entry".to_owned());
+            return Err(format!("the list is empty: {remedy}"));
         }
         Ok(Self(entries.into_iter().map(T::from).collect()))
     }
-}
 
-impl<T: From<String>> List<T> {
     /// Also accepts `""` and `[]`, as a list without entries.
     pub(crate) fn parse_or_empty(value: &str) -> Result<Self, String> {
         match value {

@@ -4,7 +4,9 @@
 
 pub(crate) mod document;
 mod list;
+mod list_edits;
 mod list_text;
+pub(crate) mod no_break_space;
 pub(crate) mod pointer;
 pub(crate) mod references;
 pub(crate) mod schema;
@@ -16,6 +18,7 @@ use serde_json::{Map, Value, json};
 
 use self::document::Document;
 pub(crate) use self::list::{List, entries, given, joined, joined_or_empty, list};
+pub(crate) use self::list_edits::{ListEdit, ListEdits, list_edits};
 use self::references::resolve_password;
 use crate::CliError;
 

@@ -30,6 +30,12 @@ impl From<String> for NameOrId {
     }
 }
 
+impl From<NameOrId> for String {
+    fn from(name: NameOrId) -> Self {
+        name.0
+    }
+}
+
 /// The objects that an argument may name.
 pub(crate) struct Named {
     noun: &'static str,

@@ -3,7 +3,7 @@ use tandem_model::{
     PhoneNumber, Quota, Region, Sealed, TrunkId,
 };
 
-use crate::list_change::{change_list, check_list};
+use crate::list_change::{change_filter, change_list, check_list};
 use crate::merge::{merge_attributes, set};
 use crate::{ListChange, Refusal};
 
@@ -86,7 +86,7 @@ impl AccountUpdate {
         set(&mut options.identity, self.identity.as_ref());
         set(&mut options.metadata, self.metadata.as_ref());
         merge_attributes(&mut options.attributes, &self.attributes);
-        change_list(
+        change_filter(
             &mut options.allowed_addresses,
             self.allowed_addresses.as_ref(),
         );
@@ -114,12 +114,7 @@ fn changed_destinations(
     const FIELD: &str = "allowed_destinations";
     check_list(FIELD, Some(change))?;
     let mut texts = stored.to_texts();
-    change_list(&mut texts, Some(change));
-    // Removing the last entry is meant to allow less, but would allow more.
-    if texts.is_empty() && !stored.is_empty() && !change.clear {
-        let text = "an empty list of destinations allows all countries: set \"extensions\" to allow none, or clear the list";
-        return Err(Refusal::invalid(FIELD, text));
-    }
+    change_filter(&mut texts, Some(change));
     AllowedDestinations::try_new(&texts).map_err(|error| Refusal::invalid(FIELD, error.to_string()))
 }
 

@@ -22,6 +22,7 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 use imbl::ordmap::DiffItem;
+use tandem_model::list_entry::{ANY, NONE};
 use tandem_model::{
     ApiKeyId, CountryRoute, Destination, DispatchRule, DispatchRuleId, InboundTrunk, OutboundTrunk,
     PhoneNumber, PolicyTest, Project, ProjectId, ProjectSpec, ProjectState, Residency, Revision,
@@ -186,7 +187,8 @@ impl ProjectCatalog {
 
     /// Trunks of both directions and route sets share one space of ids.
     pub(crate) fn is_free_trunk_id(&self, id: &TrunkId) -> bool {
-        !self.inbound_trunks.contains_key(id) && !self.is_outbound_target(id)
+        ![NONE, ANY].contains(&id.as_str())
+            && !self.inbound_trunks.contains_key(id) && !self.is_outbound_target(id)
     }
 
     /// Whether any object but a country route has this id.

@@ -1,13 +1,14 @@
 //! Drafts: requests that store and delete many objects in one revision, as `tandem apply` does. An *object* is a trunk,
 //! route set, dispatch rule, country route, webhook or account.
 
-use std::collections::HashMap;
+use std::cell::LazyCell;
 use std::sync::Arc;
 
-use tandem_model::{ReceivedFormat, TrunkId, WebhookKey, international_prefix};
+use tandem_model::{WebhookKey, international_prefix};
 
 use crate::home_country::limit_to_home;
-use crate::numbers::{replace_prefix, shared_prefix};
+use crate::numbers::replace_prefix;
+use crate::stored_lists::{normalize_rule, normalize_trunk};
 use crate::{Event, Object, ObjectId, ProjectCatalog};
 
 /// The wanted state of some objects. [`crate::plan()`] finds the events that lead there.
@@ -22,24 +23,17 @@ pub struct Draft {
 }
 
 impl Draft {
-    /// Gives objects that a person wrote the form in which other commands store them: numbers have `+` in place of the
-    /// international prefix, rules have media options, and accounts that dial out have allowed destinations.
+    /// Gives objects that a person wrote the form in which other commands store them: numbers are in
+    /// E.164, rules have media options, and accounts that dial out have allowed destinations.
     pub fn normalize(&mut self, catalog: &ProjectCatalog) {
-        let trunks = self.put.iter_mut().filter_map(normalize_trunk);
-        let prefixes: HashMap<TrunkId, Box<str>> = trunks.collect();
+        let trunks: Vec<_> = self.put.iter_mut().filter_map(normalized_trunk).collect();
+        let with_trunks = LazyCell::new(|| catalog.assuming(&trunks));
         for object in &mut self.put {
-            let Object::DispatchRule(rule) = object else {
-                continue;
-            };
-            let spec = &mut Arc::make_mut(rule).spec;
-            let trunks = spec.scope.trunk_ids.iter();
-            let prefix = shared_prefix(trunks.map(|id| match prefixes.get(id) {
-                Some(drafted) => &**drafted,
-                None => catalog.trunk_prefix(id),
-            }));
-            replace_prefix(&mut spec.scope.numbers, prefix);
-            replace_prefix(&mut spec.scope.inbound_numbers, prefix);
-            spec.media.get_or_insert_default();
+            if let Object::DispatchRule(rule) = object {
+                let spec = &mut Arc::make_mut(rule).spec;
+                normalize_rule(spec, || &*with_trunks);
+                spec.media.get_or_insert_default();
+            }
         }
         self.limit_accounts(catalog);
     }
@@ -72,26 +66,19 @@ impl Draft {
     }
 }
 
-/// Returns the trunk's id and international prefix; `None` for other objects.
-fn normalize_trunk(object: &mut Object) -> Option<(TrunkId, Box<str>)> {
+/// Normalizes a trunk, and returns the event that would store it; `None` for other objects.
+fn normalized_trunk(object: &mut Object) -> Option<Event> {
     match object {
-        Object::InboundTrunk(trunk) => {
-            let trunk = Arc::make_mut(trunk);
-            let format = ReceivedFormat::of(trunk.spec.options.as_deref());
-            format.rewrite(&mut trunk.spec.numbers);
-            format.rewrite(&mut trunk.spec.allowed_numbers);
-            Some((trunk.id.clone(), format.international_prefix.into()))
-        }
+        Object::InboundTrunk(trunk) => normalize_trunk(&mut Arc::make_mut(trunk).spec),
         Object::OutboundTrunk(trunk) => {
-            let trunk = Arc::make_mut(trunk);
-            let prefix = international_prefix(trunk.spec.options.as_deref());
-            replace_prefix(&mut trunk.spec.numbers, prefix);
-            Some((trunk.id.clone(), prefix.into()))
+            let spec = &mut Arc::make_mut(trunk).spec;
+            replace_prefix(&mut spec.numbers, international_prefix(spec.options.as_deref()));
         }
         Object::DispatchRule(_)
         | Object::RouteSet(_)
         | Object::CountryRoute(_)
         | Object::Webhook(_)
-        | Object::Account(_) => None,
+        | Object::Account(_) => return None,
     }
+    Some(Event::created(object.clone()))
 }

@@ -1,5 +1,6 @@
 use std::collections::BTreeSet;
 
+use tandem_model::list_entry::NONE;
 use tandem_model::{AllowedAddress, PhoneNumber, Region, Residency, TrunkId};
 
 use crate::{Refusal, texts};
@@ -16,6 +17,19 @@ pub struct ListChange<T> {
     pub remove: Vec<T>,
     /// Empties the list.
     pub clear: bool,
+}
+
+impl<T> ListChange<T> {
+    /// The change that empties a list.
+    #[must_use]
+    pub fn clearing() -> Self {
+        Self {
+            set: Vec::new(),
+            add: Vec::new(),
+            remove: Vec::new(),
+            clear: true,
+        }
+    }
 }
 
 /// An element of a [`ListChange`].
@@ -77,6 +91,35 @@ pub(crate) fn change_list<T: ListElement>(list: &mut Vec<T>, change: Option<&Lis
     }
 }
 
+/// An element of a *filter*: a list that matches everything while it is empty.
+pub(crate) trait FilterElement: ListElement {
+    /// The element [`NONE`].
+    fn none() -> Self;
+}
+
+/// Like [`change_list`], for a filter. One that loses its last element gets [`NONE`], unless the change clears it.
+pub(crate) fn change_filter<T: FilterElement>(list: &mut Vec<T>, change: Option<&ListChange<T>>) {
+    let Some(change) = change else {
+        return;
+    };
+    let had_elements = !list.is_empty();
+    change_list(list, Some(change));
+    if list.is_empty() && had_elements && !change.clear {
+        list.push(T::none());
+    }
+    drop_needless_none(list);
+}
+
+/// A client that has read an emptied filter may append to it.
+pub(crate) fn drop_needless_none<T: FilterElement>(list: &mut Vec<T>) {
+    if list.len() > 1 {
+        list.retain(|element| element.text() != NONE);
+        if list.is_empty() {
+            list.push(T::none());
+        }
+    }
+}
+
 /// Like [`change_list`], for the regions of a trunk or rule. Without any region left, calls may be anywhere.
 pub(crate) fn change_regions(residency: &mut Residency, change: Option<&ListChange<Region>>) {
     let mut regions = residency.regions().to_vec();
@@ -115,5 +158,29 @@ impl ListElement for String {
 impl ListElement for TrunkId {
     fn text(&self) -> &str {
         self.as_str()
+    }
+}
+
+impl FilterElement for PhoneNumber {
+    fn none() -> Self {
+        Self::new(NONE)
+    }
+}
+
+impl FilterElement for AllowedAddress {
+    fn none() -> Self {
+        Self::none()
+    }
+}
+
+impl FilterElement for String {
+    fn none() -> Self {
+        NONE.to_owned()
+    }
+}
+
+impl FilterElement for TrunkId {
+    fn none() -> Self {
+        Self::try_new(NONE).expect("a word is a valid id")
     }
 }

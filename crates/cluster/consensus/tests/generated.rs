@@ -54,9 +54,10 @@ const ATTRIBUTE_SETTINGS: [&str; 16] = [
 ];
 
 /// States that need no new field, and that an earlier release would fold differently: the key, and the name in errors.
-const MEANINGS: [(&str, &str); 2] = [
+const MEANINGS: [(&str, &str); 3] = [
     ("shared-numbers", "InboundTrunk.numbers_of_several_trunks"),
     ("splits", "Rule.split_target"),
+    ("list-entries", "List.none_prefix_or_range"),
 ];
 
 /// The ledger decides which changes must wait for an upgrade: see `src/schema`.

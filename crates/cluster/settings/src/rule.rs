@@ -118,7 +118,7 @@ pub fn add_rule_options(spec: &mut DispatchRuleSpec, message: admin::RuleOptions
         allowed_addresses: parse_each(
             "options.allowed_addresses",
             &message.allowed_addresses,
-            AllowedAddress::try_new,
+            AllowedAddress::try_entry,
         )?,
         priority,
         headers: HeaderRules {

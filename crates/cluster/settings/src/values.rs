@@ -86,7 +86,7 @@ pub fn read_room_name(field: &str, text: &str) -> Result<RoomName> {
 /// # Errors
 /// It is no address, network or host name.
 pub fn read_address(text: &str) -> Result<AllowedAddress> {
-    AllowedAddress::try_new(text).map_err(|error| FieldError::about("allowed_addresses", error))
+    AllowedAddress::try_entry(text).map_err(|error| FieldError::about("allowed_addresses", error))
 }
 
 /// Reads an element of `regions`.

@@ -37,11 +37,10 @@ pub(super) fn source(field: &'static str, text: &str) -> Result<IpAddr, ApiError
 
 /// Refuses text that cannot be a number. An empty text is valid, as a call may have no number.
 pub(super) fn number(field: &'static str, text: &str) -> Result<PhoneNumber, ApiError> {
-    let number = PhoneNumber::new(text);
-    if !text.is_empty() {
-        number.check().map_err(|fault| invalid(field, fault))?;
+    if text.is_empty() {
+        return Ok(PhoneNumber::new(text));
     }
-    Ok(number)
+    PhoneNumber::read(text).map_err(|fault| invalid(field, fault))
 }
 
 /// Checks the keys that a caller presses in menus.

@@ -102,9 +102,8 @@ fn number(
     text: &str,
     trunk: &OutboundTrunkSpec,
 ) -> Result<PhoneNumber, ApiError> {
-    let number = PhoneNumber::new(text);
     let refused = |fault| ApiError::invalid(format!("{field}: {fault}")).with("field", field);
-    number.check().map_err(refused)?;
+    let number = PhoneNumber::read(text).map_err(refused)?;
     Ok(number.without_prefix(international_prefix(trunk.options.as_deref())))
 }
 

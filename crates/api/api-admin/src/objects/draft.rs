@@ -18,6 +18,7 @@ use tandem_catalog::{
     rule_targets,
 };
 use tandem_control_plane::{ControlPlane, Vault};
+use tandem_model::list_entry::{ANY, NONE};
 use tandem_model::{ACCOUNTS_TRUNK, AccountId, DispatchRuleId, TrunkId, attribute};
 use tandem_sip_proto::RefusedNetworks;
 use tandem_telemetry::now;
@@ -386,8 +387,8 @@ fn references(object: &mut wire::Object) -> Vec<(Section, String, &mut String)> 
                 Section::INBOUND_TRUNKS
             };
             let ids = rule.trunk_ids.iter_mut().enumerate();
-            // This id stands for the calls of accounts. No trunk has it, so it cannot be resolved.
-            let ids = ids.filter(|(_, id)| *id != ACCOUNTS_TRUNK);
+            // No trunk has these ids, so they cannot be resolved.
+            let ids = ids.filter(|(_, id)| ![ACCOUNTS_TRUNK, ANY, NONE].contains(&id.as_str()));
             found.extend(ids.map(|(index, id)| (section, child("trunk_ids", index), id)));
             for (key, id) in &mut rule.attributes {
                 if attribute::names_trunk(key) && !id.is_empty() {

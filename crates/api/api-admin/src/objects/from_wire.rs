@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use tandem_api_base::ApiError;
 use tandem_api_base::messages::from_wire::Reader;
+use tandem_api_base::messages::from_wire::lists::{check_destinations, check_not_emptied, check_rule_lists, check_trunk_lists, clean_patterns, clean_prefixes, clear_any};
 use tandem_api_base::messages::webhook::webhook_spec;
 use tandem_catalog::{Object, ObjectId};
 use tandem_control_plane::Vault;
@@ -48,13 +49,22 @@ pub(super) fn object(
             message.rule_options,
         ) {
             (ObjectId::InboundTrunk(id), Some(Kind::InboundTrunk(trunk)), options, None) => {
+                let mut options = options.unwrap_or_default();
+                let mut patterns = &[][..];
+                if let Some(Object::InboundTrunk(stored)) = stored {
+                    check_trunk_lists(&trunk, &stored.spec, options.idle)?;
+                    patterns = stored.spec.options.as_ref().map_or(patterns, |former| &former.allowed_callers);
+                }
+                clean_patterns(&mut options.allowed_callers, patterns)?;
                 let mut spec = reader.inbound_trunk(trunk)?;
-                let options = options.unwrap_or_default();
                 check_idle(options.idle, &spec.numbers)?;
                 add_trunk_options(&mut spec.options, options)?;
                 Object::InboundTrunk(Arc::new(InboundTrunk { id, stamps, spec }))
             }
             (ObjectId::OutboundTrunk(id), Some(Kind::OutboundTrunk(trunk)), options, None) => {
+                if let Some(Object::OutboundTrunk(stored)) = stored {
+                    check_destinations(trunk.limits.as_ref(), stored.spec.options.as_deref())?;
+                }
                 let mut spec = reader.outbound_trunk(trunk)?;
                 let options = options.unwrap_or_default();
                 check_idle(options.idle, &spec.numbers)?;
@@ -67,8 +77,18 @@ pub(super) fn object(
                 }))
             }
             (ObjectId::DispatchRule(id), Some(Kind::DispatchRule(rule)), None, options) => {
+                let mut options = options.unwrap_or_default();
+                let mut patterns = &[][..];
+                if let Some(Object::DispatchRule(stored)) = stored {
+                    check_rule_lists(&rule, &stored.spec, options.idle)?;
+                    if let Some(former) = &stored.spec.options {
+                        check_not_emptied("options.allowed_addresses", &options.allowed_addresses, &former.allowed_addresses)?;
+                        patterns = &former.allowed_callers;
+                    }
+                }
+                clean_patterns(&mut options.allowed_callers, patterns)?;
+                clear_any(&mut options.allowed_addresses);
                 let mut spec = dispatch_rule(&reader, rule)?;
-                let options = options.unwrap_or_default();
                 check_idle(options.idle, &spec.scope.numbers)?;
                 add_rule_options(&mut spec, options)?;
                 Object::DispatchRule(Arc::new(DispatchRule { id, stamps, spec }))
@@ -84,7 +104,8 @@ pub(super) fn object(
                     spec,
                 }))
             }
-            (ObjectId::RouteSet(id), Some(Kind::RouteSet(message)), None, None) => {
+            (ObjectId::RouteSet(id), Some(Kind::RouteSet(mut message)), None, None) => {
+                clean_prefixes(&mut message);
                 let spec = read_route_set(message)?;
                 Object::RouteSet(Arc::new(RouteSet { id, stamps, spec }))
             }
@@ -129,7 +150,7 @@ fn dispatch_rule(
 }
 
 fn check_idle(is_idle: bool, numbers: &[PhoneNumber]) -> Result<(), ApiError> {
-    if is_idle && !numbers.is_empty() {
+    if is_idle && !numbers.iter().all(PhoneNumber::is_none) {
         return Err(wrong(
             "options.idle",
             "an object with numbers cannot be idle: remove idle, or the numbers",

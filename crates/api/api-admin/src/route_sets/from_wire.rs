@@ -1,6 +1,7 @@
 //! Converts messages to route sets. Errors name the wrong field.
 
 use tandem_api_base::ApiError;
+use tandem_api_base::messages::from_wire::lists::clean_prefixes;
 use tandem_model::{RouteSetSpec, TrunkId};
 use tandem_settings::{FieldError, read_route_set};
 use tandem_wire::admin as wire;
@@ -13,11 +14,12 @@ pub(super) fn requested(
     message: Option<wire::RouteSet>,
     own_id: &str,
 ) -> Result<RouteSetSpec, ApiError> {
-    let message = message.ok_or_else(|| wrong(field, "it is missing: send a set with routes"))?;
+    let mut message = message.ok_or_else(|| wrong(field, "it is missing: send a set with routes"))?;
     if !message.id.is_empty() && message.id != own_id {
         let text = format!("{:?} cannot be chosen here: leave the id out", message.id);
         return Err(wrong(&child(field, "id"), &text));
     }
+    clean_prefixes(&mut message);
     Ok(read_route_set(message)?)
 }
 

@@ -2,6 +2,7 @@
 
 use prost::Message as _;
 use tandem_control_plane::Vault;
+use tandem_model::list_entry::NONE;
 use tandem_model::{
     Account, DispatchRule, InboundTrunk, OutboundTrunk, PhoneNumber, RoomConfig, Sealed, SealedPin,
     Timestamp,
@@ -50,6 +51,15 @@ impl Writer<'_> {
         }
     }
 
+    /// An inbound trunk for LiveKit's service, whose responses have no message for the options.
+    pub fn inbound_trunk_with_idle(&self, trunk: &InboundTrunk) -> wire::SipInboundTrunkInfo {
+        let mut info = self.inbound_trunk(trunk);
+        if trunk.spec.options.as_ref().is_some_and(|options| options.is_idle) {
+            info.numbers = vec![NONE.to_owned()];
+        }
+        info
+    }
+
     /// An outbound trunk, with its password if that may be shown.
     pub fn outbound_trunk(&self, trunk: &OutboundTrunk) -> wire::SipOutboundTrunkInfo {
         wire::SipOutboundTrunkInfo {
@@ -88,10 +98,12 @@ impl Writer<'_> {
 
     /// A rule for LiveKit's service, whose responses have no message for the options.
     pub fn rule_with_priority(&self, rule: &DispatchRule) -> wire::SipDispatchRuleInfo {
-        wire::SipDispatchRuleInfo {
-            priority: Some(u32::from(rule.spec.priority())).filter(|priority| *priority > 0),
-            ..self.dispatch_rule(rule)
+        let mut info = self.dispatch_rule(rule);
+        info.priority = Some(u32::from(rule.spec.priority())).filter(|priority| *priority > 0);
+        if rule.spec.options.as_ref().is_some_and(|options| options.is_idle) {
+            info.numbers = vec![NONE.to_owned()];
         }
+        info
     }
 
     /// An account, with its password if that may be shown.

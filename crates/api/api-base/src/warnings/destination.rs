@@ -239,7 +239,8 @@ fn outranked_pairs<'a>(
         .filter(move |other| other.id != rule.id)
         .flat_map(move |other| [(rule, &**other), (&**other, rule)])
         .filter(move |&(loser, winner)| {
-            is_relevant(loser, winner) && precedence(winner, loser).is_lt()
+            let yields = winner.spec.pin.is_some() && loser.spec.rejects_listed_callers();
+            is_relevant(loser, winner) && precedence(winner, loser).is_lt() && !yields
         })
         .take(MAX_COMPARED_RULES)
 }
@@ -267,8 +268,6 @@ fn remedy(blocklist: &DispatchRule, winner: &DispatchRule) -> &'static str {
         "name the trunks in the blocklist too (--trunks), and give it a higher priority (--priority)"
     } else if scope.inbound_numbers.is_empty() {
         "list the callers in the blocklist's inbound_numbers (--callers)"
-    } else if winner.spec.pin.is_some() {
-        "list the called numbers in the blocklist too (--numbers)"
     } else {
         "give the blocklist a higher priority (--priority)"
     }

@@ -22,7 +22,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 
 use tandem_catalog::{
-    ClusterCatalog, Event, Object, ProjectCatalog, ProjectEvent, attribute_warnings,
+    ClusterCatalog, Event, Object, ProjectCatalog, ProjectEvent, attribute_warnings, number_warnings, reservation_warning,
 };
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;
@@ -269,6 +269,7 @@ impl Warnings {
         self.empty_regions(project.spec.residency.regions(), &|need| {
             self.is_met(need, project.id)
         })
+        .or_else(|| reservation_warning(project))
     }
 
     /// The warnings about the settings that some events have stored, and about the rules that they have broken.
@@ -456,6 +457,7 @@ impl Warnings {
 /// The problems that follow from the catalog alone, except for unknown accounts, which are reported last.
 fn catalog_problems(object: &Object, catalog: &ProjectCatalog) -> Vec<String> {
     let mut found = attribute_warnings(object);
+    found.extend(number_warnings(object, catalog));
     found.extend(references::unknown_targets(object, catalog));
     if let Object::DispatchRule(rule) = object {
         found.extend(destination::shared_room(rule));

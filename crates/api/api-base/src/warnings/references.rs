@@ -3,6 +3,7 @@
 //! The API stores such names, as LiveKit's does, so that objects can be created in any order.
 
 use tandem_catalog::{Object, ProjectCatalog, rung_accounts};
+use tandem_model::list_entry::NONE;
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, ApiKey, Destination, DispatchRule, OutboundTrunk, PhoneNumber,
     ProjectId, RuleDirection, TrunkId, normalize,
@@ -51,6 +52,7 @@ fn missing_trunks<'a>(
         .scope
         .trunk_ids
         .iter()
+        .filter(|id| id.as_str() != NONE)
         .filter(move |id| match rule.direction() {
             RuleDirection::Inbound => {
                 id.as_str() != ACCOUNTS_TRUNK && catalog.inbound_trunk(id).is_none()
@@ -95,7 +97,7 @@ pub(super) fn unknown_allowed_trunks(key: &ApiKey, catalog: &ProjectCatalog) -> 
         .limits
         .trunks
         .iter()
-        .filter(|id| *id != ACCOUNTS_TRUNK && !TrunkId::try_new(*id).is_ok_and(exists))
+        .filter(|id| ![ACCOUNTS_TRUNK, NONE].contains(&id.as_str()) && !TrunkId::try_new(*id).is_ok_and(exists))
         .map(|id| {
             format!(
                 "allowed_trunks has {}, which is not the id of a trunk: choose one from `tandem trunk out list`",

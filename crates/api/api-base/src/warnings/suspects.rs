@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use tandem_catalog::{Change, Difference, Multimap, Object, ObjectId, ProjectCatalog};
-use tandem_model::{DispatchRule, InboundTrunk, Region, TrunkId, missing_numbers};
+use tandem_model::{DispatchRule, InboundTrunk, ReceivedFormat, Region, TrunkId, missing_numbers};
 
 use super::likely_mistakes::is_open_to_all;
 use super::references::{has_same_names, users};
@@ -100,7 +100,8 @@ impl Suspects {
     fn dependents(&self, change: &Change, catalog: &ProjectCatalog) -> Vec<ObjectId> {
         match (&change.before, &change.after) {
             (Some(Object::InboundTrunk(former)), Some(Object::InboundTrunk(current)))
-                if former.residency() == current.residency() =>
+                if former.residency() == current.residency()
+                    && ReceivedFormat::of(former.spec.options.as_deref()) == ReceivedFormat::of(current.spec.options.as_deref()) =>
             {
                 self.dependents_of_numbers(former, current, catalog)
             }

@@ -187,7 +187,7 @@ impl CallService {
     ) -> Result<OutboundRequest, ApiError> {
         let room = context.room_name("room_name", &request.room_name)?;
         let prefix = international_prefix(trunk.options.as_deref());
-        let called = PhoneNumber::new(&request.sip_call_to).without_prefix(prefix);
+        let called = PhoneNumber::from_checked(&request.sip_call_to).without_prefix(prefix);
         let identity = match (
             request.participant_identity.as_str(),
             request.hide_phone_number,
@@ -457,11 +457,7 @@ pub(super) fn number(field: &'static str, name: &str, text: &str) -> Result<Phon
             "{name} should be a phone number or SIP user, not a full SIP URI"
         )));
     }
-    let number = PhoneNumber::new(text);
-    number
-        .check()
-        .map_err(|fault| refused(format!("{field}: {fault}")))?;
-    Ok(number)
+    PhoneNumber::read(text).map_err(|fault| refused(format!("{field}: {fault}")))
 }
 
 fn check_dtmf(keys: &str) -> Result<(), ApiError> {
@@ -500,7 +496,7 @@ pub(super) fn from_number(
 ) -> Result<PhoneNumber, ApiError> {
     if !wanted.is_empty() {
         let prefix = international_prefix(trunk.options.as_deref());
-        return Ok(PhoneNumber::new(wanted).without_prefix(prefix));
+        return Ok(PhoneNumber::from_checked(wanted).without_prefix(prefix));
     }
     trunk
         .numbers

@@ -32,7 +32,7 @@ impl CallService {
             return Ok(None);
         };
         check_next_hop(request)?;
-        let dialled = PhoneNumber::new(&request.sip_call_to);
+        let dialled = PhoneNumber::from_checked(&request.sip_call_to);
         let named = self.outbound.router().resolve(&catalog, &set.id, &dialled);
         let mut named = named.ok_or_else(|| {
             let text = format!(

@@ -13,7 +13,7 @@ use tandem_api_base::rooms::participant_of;
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_catalog::check_call;
 use tandem_dispatch::placement::Unplaced;
-use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
+use tandem_model::{InvalidNumber, ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
 use tandem_outbound::{TransferError, TransferRequest, Transferred};
 use tandem_settings::{read_map, write_duration};
 use tandem_wire::livekit as wire;
@@ -113,9 +113,13 @@ fn transfer_timeout(context: &Context, wanted: Option<Duration>) -> Duration {
 /// international number becomes a `tel` URI.
 fn target(given: &str) -> Result<String, ApiError> {
     check_sip_text("transfer_to", given)?;
-    let number = PhoneNumber::new(given);
-    if number.as_str().starts_with('+') && number.check().is_ok() && !given.contains([':', '@']) {
-        return Ok(format!("tel:{}", number.as_str()));
+    if !given.contains([':', '@']) {
+        match PhoneNumber::read(given) {
+            Ok(number) if number.as_str().starts_with('+') => return Ok(format!("tel:{}", number.as_str())),
+            // LiveKit's error for a text without a scheme follows.
+            Ok(_) | Err(InvalidNumber::Character(..) | InvalidNumber::Empty) => {}
+            Err(fault) => return Err(wrong_number(&fault)),
+        }
     }
     // Pasted numbers may come with text direction marks and line ends.
     let given = given.trim_matches(|letter: char| !letter.is_ascii_graphic());
@@ -170,18 +174,23 @@ fn with_plain_number(uri: &str) -> Result<Cow<'_, str>, ApiError> {
     let Some((user, tail)) = end.map(|end| rest.split_at(end)) else {
         return Ok(uri.into());
     };
-    let number = PhoneNumber::new(user);
-    if is_tel {
-        number.check().map_err(|fault| {
-            ApiError::invalid(format!("transfer_to: {fault}")).with("field", "transfer_to")
-        })?;
-    }
+    let number = match PhoneNumber::read(user) {
+        Ok(number) => number,
+        // The user of a SIP URI may have more characters and parameters than a number.
+        Err(InvalidNumber::Character(..) | InvalidNumber::Empty | InvalidNumber::Several)
+            if !is_tel && !user.contains(char::is_whitespace) => return Ok(uri.into()),
+        Err(fault) => return Err(wrong_number(&fault)),
+    };
     let is_plain = |octet: u8| octet.is_ascii_digit() || octet == b'+';
     if number.as_str().bytes().all(is_plain) {
         Ok(format!("{scheme}:{}{tail}", number.as_str()).into())
     } else {
         Ok(uri.into())
     }
+}
+
+fn wrong_number(fault: &InvalidNumber) -> ApiError {
+    ApiError::invalid(format!("transfer_to: {fault}")).with("field", "transfer_to")
 }
 
 fn response(done: Transferred) -> Response {

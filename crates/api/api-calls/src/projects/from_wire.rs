@@ -2,9 +2,11 @@
 
 use jiff::civil::Date;
 use tandem_api_base::ApiError;
+use tandem_api_base::messages::from_wire::lists::read_entry;
 use tandem_catalog::{NamedKind, ProjectCatalog, ProjectUpdate};
+use tandem_model::list_entry::NONE;
 use tandem_model::{
-    LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ServerAccess, TrunkId, parse_day,
+    LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ReceivedFormat, ServerAccess, TrunkId, parse_day,
     with_project_limits,
 };
 use tandem_settings::read_residency;
@@ -18,7 +20,7 @@ pub(super) fn update(
         name: settings.name.map(Into::into),
         state: settings.state.as_deref().map(state).transpose()?,
         domain: settings.domain.map(Into::into),
-        numbers: settings.numbers.map(|list| numbers(&list.values)),
+        numbers: settings.numbers.map(|list| numbers(&list.values)).transpose()?,
         removed_numbers: Vec::new(),
         added_numbers: Vec::new(),
         carriers: settings
@@ -76,14 +78,27 @@ pub fn numbers_update(change: &wire::ProjectNumbers) -> Result<ProjectUpdate, Ap
         return Err(ApiError::invalid(text).with("field", "add"));
     }
     Ok(ProjectUpdate {
-        added_numbers: numbers(&change.add),
-        removed_numbers: numbers(&change.remove),
+        added_numbers: numbers(&change.add)?,
+        removed_numbers: numbers(&change.remove)?,
         ..ProjectUpdate::default()
     })
 }
 
-fn numbers(texts: &[String]) -> Vec<PhoneNumber> {
-    texts.iter().map(|text| PhoneNumber::new(text)).collect()
+/// Reservations have no trunk whose prefix could stand for `+`, so `00` does.
+fn numbers(texts: &[String]) -> Result<Vec<PhoneNumber>, ApiError> {
+    let abroad = ReceivedFormat {
+        international_prefix: "00",
+        country: None,
+    };
+    texts
+        .iter()
+        .filter(|text| *text != NONE)
+        .map(|text| {
+            let entry = read_entry("numbers", text)?;
+            let number = abroad.entry_in_e164(&entry);
+            Ok(number.filter(|number| !number.is_extension()).unwrap_or(entry))
+        })
+        .collect()
 }
 
 macro_rules! limits_from_wire {

@@ -10,6 +10,7 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::egress_secrets::with_stored_secrets;
+use tandem_api_base::messages::from_wire::lists::{check_destinations, check_rule_lists, check_trunk_lists, is_any};
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use tandem_api_base::messages::url_tokens;
 use tandem_api_base::secrets::Secrets;
@@ -64,7 +65,7 @@ impl SipService {
         let trunk = created(&receipt, Event::inbound_trunk).ok_or_else(no_trunk)?;
         Ok(Answer::at(
             receipt.revision,
-            self.secrets.writer().inbound_trunk(&trunk),
+            self.secrets.writer().inbound_trunk_with_idle(&trunk),
         ))
     }
 
@@ -106,9 +107,16 @@ impl SipService {
         {
             Action::Replace(trunk) => {
                 same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
+                // Only an object that a client has read has its time. Any other defines the trunk anew, as in LiveKit.
+                if trunk.created_at.is_some()
+                    && let Some(stored) = self.plane.catalog().inbound_trunk(&id)
+                {
+                    check_trunk_lists(&trunk, &stored.spec, false)?;
+                }
                 // A replace keeps Tandem's own options, which LiveKit's clients do not know. Those that the request
                 // names are set by an update in the same transaction.
                 let named = InboundTrunkUpdate {
+                    numbers: is_any(&trunk.numbers).then(ListChange::clearing),
                     options: trunk.own_fields()?,
                     ..InboundTrunkUpdate::default()
                 };
@@ -136,7 +144,7 @@ impl SipService {
             .ok_or_else(no_trunk)?;
         Ok(Answer::at(
             receipt.revision,
-            self.secrets.writer().inbound_trunk(&trunk),
+            self.secrets.writer().inbound_trunk_with_idle(&trunk),
         ))
     }
 
@@ -154,6 +162,11 @@ impl SipService {
         {
             Action::Replace(trunk) => {
                 same_id(&trunk.sip_trunk_id, id.as_str(), texts::TRUNK_ID_DIFFERS)?;
+                if trunk.created_at.is_some()
+                    && let Some(stored) = self.plane.catalog().outbound_trunk(&id)
+                {
+                    check_destinations(trunk.limits.as_ref(), stored.spec.options.as_deref())?;
+                }
                 // As for inbound trunks: a replace keeps the options that the request does not name.
                 let named = OutboundTrunkUpdate {
                     options: trunk.own_fields()?,
@@ -197,7 +210,7 @@ impl SipService {
         let catalog = self.plane.catalog();
         let trunk = catalog.inbound_trunk(&id).ok_or_else(no_trunk)?;
         let message = wire::GetSipInboundTrunkResponse {
-            trunk: Some(self.secrets.writer_for(context).inbound_trunk(trunk)),
+            trunk: Some(self.secrets.writer_for(context).inbound_trunk_with_idle(trunk)),
         };
         Ok(Answer::at(catalog.revision(), message))
     }
@@ -233,7 +246,7 @@ impl SipService {
                 ) || list::is_in_block(&request.numbers, &trunk.spec.numbers))
         });
         let items = listed
-            .map(|trunk| self.secrets.writer_for(context).inbound_trunk(trunk))
+            .map(|trunk| self.secrets.writer_for(context).inbound_trunk_with_idle(trunk))
             .collect();
         let message = wire::ListSipInboundTrunkResponse { items };
         Ok(Answer::at(catalog.revision(), message))
@@ -355,9 +368,14 @@ impl SipService {
                 )?;
                 if let Some(stored) = self.plane.catalog().dispatch_rule(&id) {
                     keep_secrets(&mut rule, stored, self.plane.vault());
+                    // LiveKit has no blocklists, so none of its clients means to reject everybody by leaving the callers out.
+                    if rule.created_at.is_some() || stored.spec.rejects_listed_callers() {
+                        check_rule_lists(&rule, &stored.spec, false)?;
+                    }
                 }
                 // As for trunks: a replace keeps the options that the request does not name.
                 let named = DispatchRuleUpdate {
+                    numbers: is_any(&rule.numbers).then(ListChange::clearing),
                     regions: named_regions(&rule.regions)?,
                     priority: rule
                         .priority

@@ -179,8 +179,7 @@ pub(super) fn routed_call(
 ) -> Result<RoutedCall, ApiError> {
     let new: NewCall = object.read()?;
     let to = new.sip_call_to.as_str();
-    PhoneNumber::new(to)
-        .check()
+    PhoneNumber::read(to)
         .map_err(|fault| wrong("sipCallTo", fault))?;
     let from = new.sip_call_from.as_deref().filter(|from| !from.is_empty());
     let (rule, trunk) = route(new.routing_rule_id, new.gateway_id, catalog, from)?;
@@ -239,7 +238,7 @@ fn route<'a>(
             .ok_or_else(|| wrong("routingRuleId", "is not the id of an outbound routing rule"))?;
         let mut trunks = rule.spec.scope.trunk_ids.iter();
         let trunk = match from {
-            Some(from) => trunk_of(catalog, rule, &PhoneNumber::new(from))?,
+            Some(from) => trunk_of(catalog, rule, &PhoneNumber::from_checked(from))?,
             None => trunks
                 .find_map(|id| catalog.outbound_trunk(id))
                 .map(AsRef::as_ref),

@@ -7,7 +7,8 @@ use std::fmt;
 use super::DialledNumber;
 use super::dialled::Number;
 use super::plan::{Reading, Surcharge};
-use crate::{CountryCode, PhoneNumber, ReasonCode};
+use crate::list_entry::{ANY, NONE};
+use crate::{CountryCode, NumberBlock, PhoneNumber, ReasonCode};
 
 /// The most entries of a list.
 const MAX_ENTRIES: usize = 1_000;
@@ -16,9 +17,11 @@ const MAX_ENTRIES: usize = 1_000;
 ///
 /// | Entry | Allows |
 /// |---|---|
-/// | `*` | everything except premium-rate and satellite numbers |
+/// | `*`, `any` | everything except premium-rate and satellite numbers |
 /// | `DE` | the ordinary numbers of a country, and short codes if it is the home country |
-/// | `+4930` | ordinary numbers with this prefix; a prefix inside a premium-rate or satellite range allows these |
+/// | `none` | nothing |
+/// | `+4930100..+4930149` | the ordinary numbers of this range |
+/// | `+4930`, `+4930*` | ordinary numbers with this prefix; a prefix inside a premium-rate or satellite range allows these |
 /// | `extensions` | SIP users, and up to six digits |
 /// | `premium-rate`, `satellite` | all such numbers |
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
@@ -27,6 +30,8 @@ pub struct AllowedDestinations(Box<[Entry]>);
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum Entry {
     Ordinary,
+    Nothing,
+    Range(PhoneNumber),
     Extensions,
     Country(CountryCode),
     /// Digits, without `+`.
@@ -59,8 +64,13 @@ impl AllowedDestinations {
         let parse = |text: &str| {
             Entry::parse(text).ok_or_else(|| InvalidDestination::Entry(text.to_owned()))
         };
-        let entries = texts.iter().map(|text| parse(text.as_ref()));
-        entries.collect::<Result<_, _>>().map(Self)
+        texts
+            .iter()
+            .map(AsRef::as_ref)
+            .filter(|text| *text != NONE || texts.iter().all(|other| other.as_ref() == NONE))
+            .map(parse)
+            .collect::<Result<_, _>>()
+            .map(Self)
     }
 
     /// The list that allows only one country. Without a country it allows only extensions.
@@ -79,6 +89,12 @@ impl AllowedDestinations {
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Whether the list has [`NONE`] or a range, which release 0.4.0 cannot read.
+    #[must_use]
+    pub fn has_none_or_range(&self) -> bool {
+        self.0.iter().any(|entry| matches!(entry, Entry::Nothing | Entry::Range(_)))
     }
 
     /// Checks that a number may be called.
@@ -121,17 +137,18 @@ impl AllowedDestinations {
 impl Entry {
     fn parse(text: &str) -> Option<Self> {
         Some(match text {
-            "*" => Self::Ordinary,
+            "*" | ANY => Self::Ordinary,
+            NONE => Self::Nothing,
             "extensions" => Self::Extensions,
             "premium-rate" => Self::Surcharged(Surcharge::PremiumRate),
             "satellite" => Self::Surcharged(Surcharge::Satellite),
-            _ => match PhoneNumber::new(text).as_str().strip_prefix('+') {
-                Some(digits) => {
-                    let is_prefix = (1..=15).contains(&digits.len())
-                        && !digits.starts_with('0')
-                        && digits.bytes().all(|octet| octet.is_ascii_digit());
-                    Self::Prefix(is_prefix.then_some(digits)?.into())
-                }
+            _ if text.contains("..") => Self::Range(
+                PhoneNumber::read_entry(text)
+                    .ok()
+                    .filter(|range| NumberBlock::of(range).is_some() && !range.may_be_national())?,
+            ),
+            _ => match PhoneNumber::read_prefix(text) {
+                Some(digits) => Self::Prefix(digits.into()),
                 None => Self::Country(CountryCode::try_new(text).ok()?),
             },
         })
@@ -142,7 +159,8 @@ impl Entry {
             Self::Ordinary => true,
             Self::Country(country) => country.as_str() == number.country,
             Self::Prefix(prefix) => number.digits.starts_with(&**prefix),
-            Self::Extensions | Self::Surcharged(_) => false,
+            Self::Range(range) => range.covers(&format!("+{}", number.digits)),
+            Self::Nothing | Self::Extensions | Self::Surcharged(_) => false,
         }
     }
 
@@ -155,7 +173,7 @@ impl Entry {
                         .and_then(Reading::surcharge)
                         .is_some()
             }
-            Self::Ordinary | Self::Extensions | Self::Country(_) => false,
+            Self::Ordinary | Self::Nothing | Self::Range(_) | Self::Extensions | Self::Country(_) => false,
         }
     }
 }
@@ -164,6 +182,8 @@ impl fmt::Display for Entry {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Ordinary => formatter.write_str("*"),
+            Self::Nothing => formatter.write_str(NONE),
+            Self::Range(range) => formatter.write_str(range.as_str()),
             Self::Extensions => formatter.write_str("extensions"),
             Self::Country(country) => formatter.write_str(country.as_str()),
             Self::Prefix(digits) => write!(formatter, "+{digits}"),

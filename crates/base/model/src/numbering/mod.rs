@@ -13,3 +13,4 @@ pub use allowed::{AllowedDestinations, InvalidDestination};
 pub use dialled::DialledNumber;
 pub use emergency::{EmergencyNumbers, InvalidEmergencyNumber};
 pub use received::ReceivedFormat;
+pub(crate) use received::has_national_prefix;

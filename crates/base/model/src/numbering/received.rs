@@ -38,20 +38,75 @@ impl ReceivedFormat<'_> {
         is_complete.then(|| format!("+{}", reading.digits()))
     }
 
-    /// Writes these numbers in E.164, as far as they have that form.
-    pub fn rewrite(self, numbers: &mut [PhoneNumber]) {
+    /// Writes these numbers, prefixes and ranges in E.164, as far as they have that form.
+    pub fn rewrite(self, entries: &mut [PhoneNumber]) {
         if self == Self::default() {
             return;
         }
-        for number in numbers {
-            if let Some(rewritten) = self.to_e164(number.as_str()) {
-                *number = PhoneNumber::new(&rewritten);
+        for entry in entries {
+            if let Some(rewritten) = self.entry_in_e164(entry) {
+                *entry = rewritten;
             }
         }
     }
+
+    /// Like [`Self::to_e164`], for an entry of a list.
+    #[must_use]
+    pub fn entry_in_e164(self, entry: &PhoneNumber) -> Option<PhoneNumber> {
+        if !entry.may_be_national() {
+            return None;
+        }
+        let text = entry.as_str().trim_start_matches('+');
+        let rewritten = if let Some((first, last)) = text.split_once("..") {
+            let last = last.trim().trim_start_matches('+');
+            format!("{}..{}", self.to_e164(first)?, self.to_e164(last)?)
+        } else if let Some(digits) = text.strip_suffix('*') {
+            format!("{}*", self.prefix_in_e164(digits)?)
+        } else {
+            self.to_e164(text)?
+        };
+        Some(PhoneNumber::new(&rewritten))
+    }
+
+    /// A prefix has no length that would tell its form, so it must begin with an international or a national prefix.
+    fn prefix_in_e164(self, digits: &str) -> Option<String> {
+        if !digits.bytes().all(|octet| octet.is_ascii_digit()) {
+            return None;
+        }
+        let home = self.country.and_then(Plan::of_country);
+        let abroad = home
+            .into_iter()
+            .flat_map(|home| home.international_prefixes.iter().copied().chain(["00"]))
+            .chain([self.international_prefix])
+            .map(|prefix| international(digits, prefix))
+            .find(|number| number.starts_with('+'));
+        if let Some(abroad) = abroad {
+            return Some(abroad.into_owned());
+        }
+        let home = home?;
+        let national = digits.strip_prefix(home.national_prefix)?;
+        // Fewer digits may be a short code of a PBX, such as 1234*.
+        (digits.starts_with('0') || (!home.national_prefix.is_empty() && digits.len() > 4))
+            .then(|| format!("+{}{national}", home.code))
+    }
+}
+
+/// Whether a number has the 0 of national calls behind its country code.
+pub(crate) fn has_national_prefix(number: &str) -> bool {
+    number
+        .strip_prefix('+')
+        .and_then(Reading::international)
+        .is_some_and(|reading| reading.plan.national_prefix == "0" && reading.national.starts_with('0'))
 }
 
 impl PhoneNumber {
+    /// Whether the country or the international prefix of a trunk may give this entry another form. No country code begins
+    /// with 0.
+    #[must_use]
+    pub fn may_be_national(&self) -> bool {
+        matches!(self.as_str().as_bytes(), [b'0'..=b'9', ..] | [b'+', b'0', ..])
+    }
+
     /// Whether this is a SIP user, or has at most six digits, so that it has a meaning only at one PBX or provider.
     /// Prefixes and ranges are no extensions.
     #[must_use]

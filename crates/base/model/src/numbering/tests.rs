@@ -84,8 +84,16 @@ fn parameters_and_pieces_hide_no_number() {
 }
 
 #[test]
+fn entries_of_other_lists() {
+    let list = ["+4940*", "0043 1", "+4930123400..+4930123449"];
+    assert_all(&list, "DE", "040123456 +4311234567 030123449", Ok(()));
+    assert_all(&list, "DE", "030123450", NOT_LISTED);
+    assert_all(&["none"], "DE", "030123456 1000 none", NOT_LISTED);
+}
+
+#[test]
 fn invalid_entries() {
-    for entry in ["", "+", "49", "+0049", "XX", "Germany", "+49*"] {
+    for entry in ["", "+", "49", "+0049", "XX", "Germany", "+49; +43"] {
         assert!(AllowedDestinations::try_new(&[entry]).is_err(), "{entry}");
     }
 }

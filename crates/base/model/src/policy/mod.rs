@@ -100,6 +100,28 @@ pub fn attribute_errors(
         .iter()
         .filter_map(move |(name, value)| attribute::check(place, name, value).err())
         .chain(of_policies)
+        .chain(misread_targets(attributes))
+}
+
+/// The targets `number:…` that a policy can read, but whose digits are lost or ambiguous.
+fn misread_targets(attributes: &Attributes) -> impl Iterator<Item = InvalidAttribute> {
+    const TARGETS: [&str; 6] = [
+        attribute::WAIT_FALLBACK,
+        attribute::RING_FALLBACK,
+        attribute::ROUTE_FORWARD,
+        attribute::HOURS_CLOSED,
+        attribute::MENU_OTHERWISE,
+        attribute::MENU_KEY,
+    ];
+    attributes
+        .iter()
+        .filter(|(name, _)| TARGETS.iter().any(|target| name.starts_with(target)))
+        .filter_map(|(name, value)| {
+            let text = value.strip_prefix("number:").filter(|text| !is_dialled(text))?;
+            PhoneNumber::new(text).check().ok()?;
+            let fault = PhoneNumber::read(text).err()?;
+            Some(InvalidAttribute::new(name, value, fault.to_string()))
+        })
 }
 
 /// A rule describes a caller, so only an inbound call can continue at one.
@@ -180,7 +202,8 @@ fn fallback(
             attribute::ROUTE_FORWARD
         )),
         Some(("number", number)) => {
-            let number = PhoneNumber::new(number);
+            // A stored target keeps working. `misread_targets` refuses a new one.
+            let number = PhoneNumber::from_checked(number);
             number.check().map_err(|fault| fault.to_string())?;
             Ok(Fallback::Number(
                 number,

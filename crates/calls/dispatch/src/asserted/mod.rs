@@ -4,11 +4,11 @@ mod forwarding;
 #[cfg(test)]
 mod tests;
 
+use tandem_model::list_entry::is_anonymous;
 use tandem_model::{AssertedAttribute, Attributes, InboundTrunk, ReceivedFormat};
 use tandem_sip_proto::{NameAddr, Uri};
 
 use self::forwarding::Forwarding;
-use crate::entry::is_anonymous;
 use crate::formats::format_of;
 use crate::{Attempt, CallsWithoutTrunk};
 

@@ -89,6 +89,8 @@ fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
     };
     if BuiltInRule::of(chosen.id()).is_some() {
         "comes before rules that do not name the called number"
+    } else if rule.spec.rejects_listed_callers() && other_rule.spec.pin.is_some() {
+        "rejects the caller by name, which comes before a PIN"
     } else if chosen.trunk_ids().is_empty() != other.trunk_ids().is_empty() {
         "names the trunk"
     } else if wildcards(chosen) != wildcards(other) {
@@ -97,6 +99,8 @@ fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
         "has a PIN"
     } else if priority(rule) != priority(other_rule) {
         "has a higher priority"
+    } else if other.numbers().iter().chain(other.callers()).any(|entry| NumberBlock::of(entry).is_some()) {
+        "names a number more exactly, or comes first by kind, room and id"
     } else {
         "comes first by kind (direct, individual, callee), room and id"
     }

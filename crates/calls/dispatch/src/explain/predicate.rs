@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{
-    ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, NumberBlock, PhoneNumber, RuleDirection,
+    ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, PhoneNumber, RuleDirection,
     TrunkId, attribute, normalize,
 };
 
@@ -95,8 +95,7 @@ pub(super) fn has(numbers: &[PhoneNumber], wanted: &str) -> bool {
 
 /// Whether the called numbers of a trunk or rule have this normalised number, also within a prefix or a range.
 fn serves(entries: &[PhoneNumber], called: &str) -> bool {
-    let mut blocks = entries.iter().filter_map(NumberBlock::of);
-    entries.is_empty() || has(entries, called) || blocks.any(|block| block.contains(called))
+    entries.is_empty() || entries.iter().any(|entry| entry.covers(called))
 }
 
 fn nearest<'a>(numbers: &'a [PhoneNumber], wanted: &str) -> Option<(&'a str, &'static str)> {
@@ -122,9 +121,7 @@ pub(super) struct Comparison<'a> {
 
 impl<'a> Comparison<'a> {
     pub(super) fn new(subject: Subject<'a>, values: Rc<CallValues<'a>>) -> Self {
-        let NormalizedNumbers { caller, called } = &values.numbers;
-        let lacks =
-            |numbers: &[PhoneNumber], wanted: &str| !numbers.is_empty() && !has(numbers, wanted);
+        let called = &values.numbers.called;
         let mut mismatches = Vec::new();
         let mut note = |mismatch, applies: bool| mismatches.extend(applies.then_some(mismatch));
         note(Mismatch::Idle, subject.is_idle());
@@ -143,10 +140,7 @@ impl<'a> Comparison<'a> {
             }
         }
         note(Mismatch::Number, !serves(subject.numbers(), called));
-        let peer = Caller {
-            number: caller,
-            source: values.call.source,
-        };
+        let peer = Caller::new(&values.numbers, values.call.source);
         note(
             Mismatch::Source,
             rejection(peer, subject.sources(), &[]).is_some(),
@@ -166,7 +160,7 @@ impl<'a> Comparison<'a> {
         } else {
             Mismatch::Caller
         };
-        note(of_callers, lacks(subject.callers(), caller));
+        note(of_callers, !peer.passes(subject.callers()));
         note(
             Mismatch::CallerPattern,
             rejection(peer, &[], subject.caller_patterns()).is_some(),

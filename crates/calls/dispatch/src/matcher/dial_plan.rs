@@ -19,7 +19,6 @@ use tandem_model::{ACCOUNTS_TRUNK, Account, AccountId, DispatchRule, normalize};
 use super::Matcher;
 use crate::considered::Recorder;
 use crate::formats::NormalizedNumbers;
-use crate::rule_set::best_admitting;
 use crate::trunk_entry::TrunkMatch;
 use crate::{Attempt, BuiltInRule, Decision, Match, PinInput, Refusal, Verdict, emergency};
 
@@ -101,8 +100,10 @@ impl Matcher {
     ) -> (Verdict<&Arc<DispatchRule>>, Option<TrunkMatch<'_>>) {
         let (call, caller) = self.keys(numbers, attempt.source);
         let pin = attempt.pin;
-        let of_accounts = self.rules.of_call(self.hasher.id(ACCOUNTS_TRUNK), call);
-        if let Some(found) = best_admitting(of_accounts, call, caller, pin, &mut None) {
+        let query = self.rule_query(call, &numbers.called, caller, pin);
+        let accounts = Some(self.hasher.id(ACCOUNTS_TRUNK));
+        if let Some(found) = self.best_rule(accounts, &query, &mut None) {
+            let found = self.or_blocklist(found, || accounts, &query);
             // `true` is `has_trunk`, here and below. The account stands in for a trunk, so a call without a rule is
             // refused with `NoRule` and not with `NoTrunk`.
             return (self.verdict(Ok(Some(found)), true, pin), None);
@@ -113,7 +114,7 @@ impl Matcher {
             .flatten();
         // The account's password does not replace that of a trunk, so a trunk with a password is ignored.
         let trunk = trunk.filter(|trunk| !trunk.needs_credentials(None));
-        let rule = self.find_rule(trunk, call, caller, pin, recorder);
+        let rule = self.find_rule(trunk, &query, recorder);
         (self.verdict(rule, true, pin), trunk)
     }
 

@@ -98,14 +98,9 @@ impl Matcher {
 }
 
 fn outcome(lent: TrunkMatch<'_>, caller: Caller<'_>) -> Outcome {
-    let allowed = &lent.trunk().spec.allowed_numbers;
-    let is_allowed = allowed.is_empty()
-        || allowed
-            .iter()
-            .any(|number| number.normalized() == caller.number);
     match lent.rejection(caller) {
         Some(rejection) => rejection,
-        None if is_allowed => Outcome::Chosen,
+        None if caller.passes(&lent.trunk().spec.allowed_numbers) => Outcome::Chosen,
         None => Outcome::CallerNotAllowed,
     }
 }

@@ -2,6 +2,7 @@
 
 mod call_paths;
 mod carrier_paths;
+mod lists;
 mod naive;
 mod numbers;
 mod placement;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use percent_encoding::percent_decode_str;
-use tandem_model::{
+use tandem_model::{InvalidNumber, 
     ACCOUNTS_TRUNK, CallId, ConferenceEventKind, ConferenceRole, MachineDetection, MachinePolicy,
     PhoneNumber, StatusEvent, Timestamp, combine_fields,
 };
@@ -43,7 +43,14 @@ pub(super) fn dial(dial: Element<'_>) -> Result<Verb, InvalidTwiml> {
         recording: recordings::of_attribute(dial, RecordingSource::Dial)?,
     };
     let timeout = dial.seconds("timeout", 1..=MAX_TIMEOUT_S);
-    let caller_id = dial.attribute("callerId").map(PhoneNumber::new);
+    let caller_id = dial
+        .attribute("callerId")
+        .map(|text| match PhoneNumber::read(text) {
+            // Applications pass on the caller as they have got it, such as client:ann.
+            Err(InvalidNumber::Character(..) | InvalidNumber::Empty) => Ok(PhoneNumber::new(text)),
+            read => read.map_err(|fault| dial.fault(format!("callerId is no phone number, because {fault}"))),
+        })
+        .transpose()?;
     if let Some(element) = dial.child("Conference") {
         return Ok(Verb::Conference(Box::new(conference(element, options)?)));
     }
@@ -160,11 +167,12 @@ fn machine(noun: Element<'_>) -> Result<Option<MachinePolicy>, InvalidTwiml> {
 }
 
 fn number(element: Element<'_>, text: &str) -> Result<PhoneNumber, InvalidTwiml> {
-    let number = PhoneNumber::new(text);
-    if text.is_empty() || number.check().is_err() {
-        return Err(element.fault("write a phone number, with + and its country code"));
-    }
-    Ok(number)
+    PhoneNumber::read(text).map_err(|fault| {
+        if matches!(fault, InvalidNumber::Character(..) | InvalidNumber::Empty) {
+            return element.fault("write a phone number, with + and its country code");
+        }
+        element.fault(fault)
+    })
 }
 
 /// Reads `sip:user@host:port;parameters?headers`. The trunk chooses the transport, so the parameters are dropped. Only a
@@ -216,8 +224,7 @@ pub fn parse_address(uri: &str) -> Result<Address, String> {
             "write only header fields that begin with X-, or User-to-User, in at most {MAX_HEADERS_LEN} bytes"
         ));
     }
-    let user = PhoneNumber::new(&user);
-    user.check().map_err(|_| malformed())?;
+    let user = PhoneNumber::read(&user).map_err(|_| malformed())?;
     Ok(Address::Sip {
         user,
         server: server.into(),

@@ -88,8 +88,7 @@ fn sip_address(text: &str) -> Option<String> {
 /// The number without separators, and its parameters. Without brackets around the URI, a comma would begin a second target.
 fn subscriber(text: &str) -> Option<String> {
     let (number, parameters) = text.split_at(text.find(';').unwrap_or(text.len()));
-    let number = PhoneNumber::new(number);
+    let number = PhoneNumber::read(number).ok()?;
     let subscriber = format!("{}{parameters}", number.as_str());
-    let is_valid = !number.as_str().is_empty() && number.check().is_ok();
-    (is_valid && !subscriber.contains(['@', '?', ','])).then_some(subscriber)
+    (!subscriber.contains(['@', '?', ','])).then_some(subscriber)
 }

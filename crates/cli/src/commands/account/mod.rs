@@ -19,7 +19,7 @@ use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Method, Received, field, methods, set_field};
 use crate::guard::RoutingArgs;
-use crate::input::{Fields, to_list_update};
+use crate::input::{ListEdits as _, list_edits, Fields, to_list_update};
 use crate::output::created::created;
 use crate::output::table::{Cell, Column, record};
 use crate::output::{show, show_item};
@@ -163,8 +163,15 @@ pub struct UpdateArgs {
     #[command(flatten)]
     options: AccountOptions,
     #[command(flatten)]
+    edits: AccountEdits,
+    #[command(flatten)]
     write: RoutingArgs,
 }
+
+list_edits!(AccountEdits {
+    "allowed_addresses": add_allowed_addresses, remove_allowed_addresses, String, "NETWORKS", "allowed addresses";
+    "allowed_destinations": add_allowed_destinations, remove_allowed_destinations, String, "DESTINATIONS", "allowed destinations";
+});
 
 /// Options that select accounts.
 #[derive(Debug, Args)]
@@ -271,11 +278,15 @@ fn update(args: &UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
         .options
         .fields(args.user.as_deref(), &args.write.common.connection)?;
     let generated = args.new_password.then(|| generate_password(&mut fields));
-    if fields.is_empty() {
+    let edits = args.edits.edits();
+    if fields.is_empty() && edits.is_empty() {
         return Err(CliError::Input("nothing to change: use options".to_owned()));
     }
     fields.values_mut().for_each(to_list_update);
-    let request = json!({ "sip_account_id": args.account, "update": fields });
+    let mut request = json!({ "sip_account_id": args.account, "update": fields });
+    for edit in edits {
+        edit.write_to(&mut request["update"])?;
+    }
     save(
         &methods::UPDATE_SIP_ACCOUNT,
         &request,

@@ -26,12 +26,12 @@ pub struct AccountOptions {
     /// Identity in rooms
     #[arg(long)]
     identity: Option<String>,
-    /// Admit only phones at these addresses or networks; "" admits all
-    #[arg(long, value_name = "NETWORKS", value_parser = List::<String>::parse_or_empty)]
+    /// Admit only phones at these addresses or networks; or any, or none
+    #[arg(long, value_name = "NETWORKS", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     allowed_addresses: Vec<List>,
-    /// Allow outside calls only to these countries or prefixes, such as US,+4930
-    #[arg(long, value_name = "DESTINATIONS", value_parser = List::<String>::parse_or_empty)]
+    /// Allow outside calls only to these countries or prefixes, such as US,+4930; or any, or none
+    #[arg(long, value_name = "DESTINATIONS", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     allowed_destinations: Vec<List>,
     /// Trunk for calls to outside numbers

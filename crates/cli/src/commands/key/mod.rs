@@ -11,12 +11,13 @@ use tandem_wire::admin::{ListKeysRequest, RevokeKeyRequest};
 use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::methods;
+use crate::input::ListEdits as _;
 use crate::names::{NameOrId, Named};
 use crate::output::show;
 use crate::output::table::rows;
 use crate::style::Style;
 use crate::view::View;
-use settings::Settings;
+use settings::{KeyEdits, Settings, write_edits};
 use table::{COLUMNS, SETTINGS, WIDE};
 
 const ROLES: [&str; 4] = ["viewer", "application", "editor", "admin"];
@@ -69,6 +70,8 @@ pub struct UpdateArgs {
     role: Option<String>,
     #[command(flatten)]
     settings: Settings,
+    #[command(flatten)]
+    edits: KeyEdits,
     #[command(flatten)]
     write: WriteArgs,
 }
@@ -134,7 +137,16 @@ fn list(args: &ListArgs, out: &mut dyn Write) -> Result<(), CliError> {
 fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let connection = &args.write.common.connection;
     let id = Named::KEY.id_or_text(connection, &args.id)?;
-    let request = args.settings.into_update(id, args.role, connection)?;
+    let mut request = args.settings.into_update(id, args.role, connection)?;
+    let edits = args.edits.edits();
+    if !edits.is_empty() {
+        let keys = args.write.client()?.call(&methods::LIST_KEYS, &ListKeysRequest::default())?;
+        let stored = keys.items.iter().find(|key| key.id == request.id).ok_or_else(|| {
+            CliError::not_found(format!("no key has the id {}", request.id), "tandem key list")
+        })?;
+        let limits = stored.limits.clone().unwrap_or_default();
+        write_edits(edits, &limits, request.limits.get_or_insert_default(), connection)?;
+    }
     let key = args.write.client()?.call(&methods::UPDATE_KEY, &request)?;
     show(&args.write.common.output, key.json(), out, |_| {
         rows(SETTINGS, std::slice::from_ref(&*key))

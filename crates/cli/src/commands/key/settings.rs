@@ -1,6 +1,7 @@
 //! The options that `key create` and `key update` share.
 
 use clap::Args;
+use tandem_model::list_entry::{ANY, NONE};
 use tandem_wire::admin::{
     CreateKeyRequest, KeyLimitList, KeyLimits, KeyLimitsUpdate, UpdateKeyRequest,
 };
@@ -9,10 +10,10 @@ use tandem_wire::well_known::Timestamp;
 use crate::CliError;
 use crate::age::{now, parse_duration, to_timestamp};
 use crate::client::Connection;
-use crate::input::{List, entries, given};
+use crate::input::{list_edits, ListEdit, List, entries, given};
 use crate::names::{NameOrId, Named};
 
-const LIMITS: &str = "Limits (0 or \"\" for none)";
+const LIMITS: &str = "Limits (0 or any for no limit)";
 
 /// The settings of a key besides its role.
 #[derive(Debug, Args)]
@@ -29,11 +30,11 @@ pub(super) struct Settings {
     /// Let it act in every project with its role, as for billing or provisioning; only for a key of the default project
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
     all_projects: Option<bool>,
-    /// Countries and prefixes that it may call, such as DE,+1415
-    #[arg(long, value_name = "LIST", value_parser = List::<String>::parse_or_empty, help_heading = LIMITS)]
+    /// Countries and prefixes that it may call, such as DE,+1415; or any, or none
+    #[arg(long, value_name = "LIST", value_parser = List::<String>::parse_filter, help_heading = LIMITS)]
     allowed_destinations: Vec<List>,
-    /// Trunks and route sets that its calls may use; accounts allows registered phones
-    #[arg(long, value_name = "NAMES|IDS", value_parser = List::<NameOrId>::parse_or_empty, help_heading = LIMITS)]
+    /// Trunks and route sets that its calls may use; or any, or none. accounts allows registered phones
+    #[arg(long, value_name = "NAMES|IDS", value_parser = List::<NameOrId>::parse_filter, help_heading = LIMITS)]
     allowed_trunks: Vec<List<NameOrId>>,
     /// Reject its changes of settings, and backups. It can still place and end calls, unless its role is viewer
     #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true", help_heading = LIMITS)]
@@ -76,7 +77,7 @@ impl Settings {
     ) -> Result<CreateKeyRequest, CliError> {
         let allowed_trunks = self.trunk_ids(connection)?;
         let limits = KeyLimits {
-            allowed_destinations: entries(&self.allowed_destinations),
+            allowed_destinations: list(entries(&self.allowed_destinations)).values,
             allowed_trunks: allowed_trunks.unwrap_or_default().values,
             deny_changes: self.deny_changes.unwrap_or_default(),
             own_calls_only: self.own_calls_only.unwrap_or_default(),
@@ -131,7 +132,7 @@ impl Settings {
 
     fn trunk_ids(&self, connection: &Connection) -> Result<Option<KeyLimitList>, CliError> {
         given(&self.allowed_trunks)
-            .map(|names| Named::ALLOWED_TRUNK.ids(connection, &names).map(list))
+            .map(|names| trunk_ids(connection, names.into_iter().map(Into::into)).map(list))
             .transpose()
     }
 }
@@ -145,7 +146,41 @@ impl Expiry {
     }
 }
 
-fn list(values: Vec<String>) -> KeyLimitList {
+list_edits!(pub(super) KeyEdits {
+    "allowed_destinations": add_allowed_destinations, remove_allowed_destinations, String, "LIST", "allowed destinations";
+    "allowed_trunks": add_allowed_trunks, remove_allowed_trunks, NameOrId, "NAMES|IDS", "allowed trunks";
+});
+
+/// Adds the edited lists to an update, because the API only replaces them.
+pub(super) fn write_edits(edits: Vec<ListEdit>, stored: &KeyLimits, update: &mut KeyLimitsUpdate, connection: &Connection) -> Result<(), CliError> {
+    for mut edit in edits {
+        let (former, new) = if edit.field == "allowed_trunks" {
+            edit.add = trunk_ids(connection, edit.add)?;
+            edit.remove = trunk_ids(connection, edit.remove)?;
+            (&stored.allowed_trunks, &mut update.allowed_trunks)
+        } else {
+            (&stored.allowed_destinations, &mut update.allowed_destinations)
+        };
+        edit.check_is_alone(new.is_some())?;
+        *new = Some(list(edit.applied_to(former)));
+    }
+    Ok(())
+}
+
+fn trunk_ids(connection: &Connection, names: impl IntoIterator<Item = String>) -> Result<Vec<String>, CliError> {
+    names
+        .into_iter()
+        .map(|name| match name.as_str() {
+            ANY | NONE => Ok(name),
+            _ => Named::ALLOWED_TRUNK.id(connection, &name.into()),
+        })
+        .collect()
+}
+
+fn list(mut values: Vec<String>) -> KeyLimitList {
+    if values == [ANY] {
+        values.clear();
+    }
     KeyLimitList { values }
 }
 

@@ -14,11 +14,11 @@ pub(super) struct Settings {
     /// SIP domain of its phones, such as ann.sip.example.com
     #[arg(long)]
     domain: Option<String>,
-    /// Reserved numbers, prefixes (+4930*) and ranges (+4930100..+4930149); "" for none
-    #[arg(long, value_parser = List::<String>::parse_or_empty)]
+    /// Reserved numbers, prefixes (+4930*) and ranges (+4930100..+4930149), or none
+    #[arg(long, value_parser = List::<String>::parse_or_none)]
     numbers: Vec<List>,
-    /// Names or ids of your inbound trunks, outbound trunks and route sets that it may use; "" for none
-    #[arg(long, value_parser = List::<String>::parse_or_empty, value_name = "TRUNKS")]
+    /// Names or ids of your inbound trunks, outbound trunks and route sets that it may use, or none
+    #[arg(long, value_parser = List::<String>::parse_or_none, value_name = "TRUNKS")]
     carriers: Vec<List>,
     /// Whether it may use trunks of its own; only operator-carriers lets them lead to your carriers [new projects: allowed]
     #[arg(long, value_parser = ["allowed", "forbidden", "operator-carriers"])]

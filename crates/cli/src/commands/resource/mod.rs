@@ -17,7 +17,7 @@ use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::Client;
 use crate::guard::RoutingArgs;
-use crate::input::{List, entries, into_fields};
+use crate::input::{ListEdits, List, entries, into_fields};
 use crate::names::{NameOrId, Named, has_reference, identify_fields};
 use crate::output::created::created;
 use crate::output::table::record;
@@ -44,9 +44,9 @@ pub(crate) struct Resource {
     pub(crate) named: Named,
 }
 
-/// Commands for one kind of object, with its options for fields and for filters.
+/// Commands for one kind of object, with its options for fields, for filters, and for the entries of lists.
 #[derive(Debug, Subcommand)]
-pub enum ResourceCommand<Options: Args, Filter: Args> {
+pub enum ResourceCommand<Options: Args, Filter: Args, Edits: Args> {
     /// Create one from options, a file, or both
     Create {
         /// YAML or JSON in the format of `lk`; - reads standard input
@@ -86,6 +86,8 @@ pub enum ResourceCommand<Options: Args, Filter: Args> {
         #[command(flatten)]
         options: Box<Options>,
         #[command(flatten)]
+        edits: Box<Edits>,
+        #[command(flatten)]
         write: RoutingArgs,
     },
     /// Delete one or several
@@ -117,9 +119,9 @@ pub struct UpdateTarget {
 
 impl Resource {
     /// Runs a command. `list` gets the ids and the filter, because each kind has its own messages and table.
-    pub(crate) fn run<Options: FieldOptions, Filter: Args>(
+    pub(crate) fn run<Options: FieldOptions, Filter: Args, Edits: ListEdits>(
         &self,
-        command: ResourceCommand<Options, Filter>,
+        command: ResourceCommand<Options, Filter, Edits>,
         list: impl FnOnce(Vec<String>, Filter, &View, &mut dyn Write) -> Result<(), CliError>,
         out: &mut dyn Write,
     ) -> Result<(), CliError> {
@@ -136,6 +138,7 @@ impl Resource {
             ResourceCommand::Update {
                 target,
                 options,
+                edits,
                 write,
             } => {
                 let stored = |name: &str| {
@@ -144,7 +147,7 @@ impl Resource {
                         .id(&write.common.connection, &name.to_owned().into())?;
                     self.get(&write.client()?, &id)
                 };
-                let mut request = self.update_request(&target, &*options, stored)?;
+                let mut request = self.update_request(&target, &*options, &edits.edits(), stored)?;
                 if let Some(Value::String(id)) = request.get_mut(self.id_key) {
                     *id = self
                         .named

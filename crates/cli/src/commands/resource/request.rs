@@ -7,7 +7,7 @@ use super::{Resource, UpdateTarget};
 use crate::CliError;
 use crate::input::document::Document;
 use crate::input::pointer::snake;
-use crate::input::{Fields, from_file, from_options, into_fields, read, schema, to_list_update};
+use crate::input::{ListEdit, Fields, from_file, from_options, into_fields, read, schema, to_list_update};
 
 impl Resource {
     pub(super) fn create_request(
@@ -44,7 +44,8 @@ impl Resource {
         &self,
         target: &UpdateTarget,
         options: &impl FieldOptions,
-        stored: impl FnOnce(&str) -> Result<Value, CliError>,
+        edits: &[ListEdit],
+        stored: impl Fn(&str) -> Result<Value, CliError>,
     ) -> Result<Value, CliError> {
         let (id, file) = self.id_and_file(target)?;
         let mut request = match file {
@@ -72,10 +73,14 @@ impl Resource {
         overlay(&mut fields, plain);
         let mut fields = Value::from(fields);
         if action == "replace" {
+            edits.iter().try_for_each(|edit| edit.check_is_alone(true))?;
             options.edit_whole(&mut fields)?;
         } else {
             let id = request[self.id_key].as_str().unwrap_or_default();
             options.edit_update(&mut fields, || stored(id))?;
+            for edit in edits {
+                write_edit(edit, &mut fields, || stored(id))?;
+            }
         }
         if fields == json!({}) {
             return Err(CliError::Input(
@@ -183,6 +188,17 @@ impl Resource {
 
 /// The fields of a trunk that have several options each.
 pub(super) const GROUPS: [&str; 2] = ["limits", "profile"];
+
+/// The API replaces the limits of a trunk as a whole, so their list is edited here.
+fn write_edit(edit: &ListEdit, update: &mut Value, stored: impl FnOnce() -> Result<Value, CliError>) -> Result<(), CliError> {
+    let Some((group, name)) = edit.field.split_once('.') else {
+        return edit.write_to(update);
+    };
+    edit.check_is_alone(!update[group][name].is_null())?;
+    let former: Vec<String> = serde_json::from_value(stored()?[group][name].take()).unwrap_or_default();
+    update[group][name] = json!(edit.applied_to(&former));
+    Ok(())
+}
 
 /// Lets options override the fields of a file. An option for one limit keeps the file's other limits.
 fn overlay(fields: &mut Fields, mut options: Fields) {

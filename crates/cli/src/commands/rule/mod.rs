@@ -68,7 +68,7 @@ const WIDE: &[Column<SipDispatchRuleInfo>] = &[
 pub enum RuleCommand {
     /// The commands that trunks have too.
     #[command(flatten)]
-    Resource(ResourceCommand<RuleOptions, RuleFilter>),
+    Resource(ResourceCommand<RuleOptions, RuleFilter, options::RuleEdits>),
     /// Open a rule by hand, whatever its opening hours say, or return it to its hours
     Open(by_hand::OpenArgs),
     /// Close a rule by hand, until `rule open`: its calls go to the target of --closed

@@ -13,7 +13,8 @@ use super::summary;
 use crate::CliError;
 use crate::client::Connection;
 use crate::commands::resource::FieldOptions;
-use crate::input::{List, agents, joined_or_empty, list, pair, to_list_update};
+use crate::names::NameOrId;
+use crate::input::{list_edits, List, agents, joined_or_empty, list, pair, to_list_update};
 
 /// Fields of a rule.
 #[derive(Debug, Args, Serialize)]
@@ -21,16 +22,16 @@ pub struct RuleOptions {
     /// Name of the rule
     #[arg(long)]
     name: Option<String>,
-    /// Match only calls to these of your numbers, separated by commas; "" matches all
-    #[arg(long, alias = "number", value_parser = List::<String>::parse_or_empty)]
+    /// Match only calls to these of your numbers, prefixes (+1510555*) and ranges; or any, or none
+    #[arg(long, alias = "number", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     numbers: Vec<List>,
-    /// Match only calls through these inbound trunks, separated by commas, ahead of rules for all trunks; "" matches all
-    #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS", value_parser = List::<String>::parse_or_empty)]
+    /// Match only calls through these inbound trunks, ahead of rules for all trunks; or any, or none
+    #[arg(long = "trunks", alias = "trunk", value_name = "NAMES|IDS", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     trunk_ids: Vec<List>,
-    /// Match only calls from these numbers, separated by commas; "" matches all
-    #[arg(long = "callers", visible_alias = "inbound-numbers", value_name = "NUMBERS", value_parser = List::<String>::parse_or_empty)]
+    /// Match only calls from these numbers, prefixes (+1900*), ranges and anonymous; or any, or none
+    #[arg(long = "callers", visible_alias = "inbound-numbers", value_name = "NUMBERS", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     inbound_numbers: Vec<List>,
     /// Match no call, and only take those that continue at this rule as rule:NAME; =false undoes it
@@ -74,6 +75,12 @@ pub struct RuleOptions {
     #[serde(skip)]
     policies: PolicyOptions,
 }
+
+list_edits!(pub RuleEdits {
+    "numbers": add_numbers, remove_numbers, String, "NUMBERS", "called numbers";
+    "trunk_ids": add_trunks, remove_trunks, NameOrId, "NAMES|IDS", "trunks";
+    "inbound_numbers": add_callers, remove_callers, String, "NUMBERS", "callers";
+});
 
 impl RuleOptions {
     /// An empty value removes its attribute. `--attribute` wins, so that a rule can still combine two destinations.

@@ -20,7 +20,7 @@ use self::profile::ProfileOptions;
 use crate::CliError;
 use crate::client::{Connection, Received, field, methods};
 use crate::commands::resource::{FieldOptions, Resource, ResourceCommand};
-use crate::input::{Fields, List, entries, joined_or_empty, json_object, list};
+use crate::input::{list_edits, Fields, List, entries, joined_or_empty, json_object, list};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;
@@ -105,10 +105,10 @@ const OUTBOUND_WIDE: &[Column<Received<SipOutboundTrunkInfo>>] = &[
 pub enum TrunkCommand {
     /// Receive calls from a carrier: your numbers, and the SIP address to give it
     #[command(subcommand, visible_alias = "inbound")]
-    In(ResourceCommand<InboundOptions, TrunkFilter>),
+    In(ResourceCommand<InboundOptions, TrunkFilter, InboundEdits>),
     /// Place calls over a carrier
     #[command(subcommand, visible_alias = "outbound")]
-    Out(ResourceCommand<OutboundOptions, TrunkFilter>),
+    Out(ResourceCommand<OutboundOptions, TrunkFilter, OutboundEdits>),
     /// Show the parties of the INVITE that an outbound trunk would send
     Explain(explain::InviteArgs),
     /// Show health and registration of outbound trunks, as each gateway sees them
@@ -141,8 +141,8 @@ struct TrunkOptions {
     /// Name of the trunk
     #[arg(long)]
     name: Option<String>,
-    /// Your phone numbers, separated by commas; "" removes all. Inbound also +1510555* or FIRST..LAST
-    #[arg(long, alias = "number", value_parser = List::<String>::parse_or_empty)]
+    /// Your phone numbers, separated by commas. Inbound also +1510555*, FIRST..LAST, any or none
+    #[arg(long, alias = "number", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     numbers: Vec<List>,
     /// Username for digest authentication
@@ -193,8 +193,8 @@ impl TrunkOptions {
 /// The limits of a trunk.
 #[derive(PartialEq, Default, Debug, Args, Serialize)]
 struct LimitOptions {
-    /// Call and transfer only to these countries and prefixes, such as DE,+1415
-    #[arg(long, value_name = "LIST", value_parser = List::<String>::parse_or_empty)]
+    /// Call and transfer only to these countries and prefixes, such as DE,+1415; or any, or none
+    #[arg(long, value_name = "LIST", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     allowed_destinations: Vec<List>,
     /// Most calls in a day (UTC); 0 removes the limit
@@ -223,12 +223,12 @@ pub struct InboundOptions {
     #[command(flatten)]
     #[serde(flatten)]
     trunk: TrunkOptions,
-    /// Admit only calls from these IP addresses or networks of your carrier
-    #[arg(long, value_name = "NETWORKS", value_parser = List::<String>::parse_or_empty)]
+    /// Admit only calls from these IP addresses or networks of your carrier; or any, or none
+    #[arg(long, value_name = "NETWORKS", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     allowed_addresses: Vec<List>,
-    /// Admit only these callers
-    #[arg(long, value_name = "NUMBERS", value_parser = List::<String>::parse_or_empty)]
+    /// Admit only these callers: numbers, prefixes (+49*), ranges and anonymous; or any, or none
+    #[arg(long, value_name = "NUMBERS", value_parser = List::<String>::parse_filter)]
     #[serde(serialize_with = "list")]
     allowed_numbers: Vec<List>,
     /// Keep every part of a call in these regions, separated by commas; "" allows all
@@ -251,6 +251,18 @@ pub struct InboundOptions {
     #[arg(long, value_name = "BOOL")]
     early_media: Option<bool>,
 }
+
+list_edits!(pub InboundEdits {
+    "numbers": add_numbers, remove_numbers, String, "NUMBERS", "trunk's numbers";
+    "allowed_addresses": add_allowed_addresses, remove_allowed_addresses, String, "NETWORKS", "allowed addresses";
+    "allowed_numbers": add_allowed_numbers, remove_allowed_numbers, String, "NUMBERS", "allowed callers";
+    "limits.allowed_destinations": add_allowed_destinations, remove_allowed_destinations, String, "LIST", "allowed destinations";
+});
+
+list_edits!(pub OutboundEdits {
+    "numbers": add_numbers, remove_numbers, String, "NUMBERS", "trunk's numbers";
+    "limits.allowed_destinations": add_allowed_destinations, remove_allowed_destinations, String, "LIST", "allowed destinations";
+});
 
 impl FieldOptions for InboundOptions {
     fn edit_whole(&self, trunk: &mut Value) -> Result<(), CliError> {

@@ -32,6 +32,16 @@ pub(crate) struct Claim<'a> {
 impl<'a> Scope<'a> {
     /// The maximum number of claims of one object: each takes an entry in the index of every node.
     pub(crate) const MAX_CLAIMS: usize = 100_000;
+    /// A blocklist is long by nature, so an object may instead have this many claims for each caller.
+    const CLAIMS_PER_CALLER: usize = 4;
+    /// The most callers that count for [`Self::CLAIMS_PER_CALLER`].
+    const MAX_CALLERS: usize = 250_000;
+
+    /// The maximum number of claims of this object.
+    pub(crate) fn max_claims(self) -> usize {
+        let callers = self.calls.map_or(0, |calls| calls.callers.len());
+        Self::MAX_CLAIMS.max(callers.min(Self::MAX_CALLERS) * Self::CLAIMS_PER_CALLER)
+    }
 
     /// The claims of a trunk: its called numbers from its callers.
     pub(crate) fn of_trunk(spec: &'a InboundTrunkSpec) -> Self {

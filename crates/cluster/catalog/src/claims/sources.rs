@@ -6,6 +6,10 @@ use tandem_model::AllowedAddress;
 
 /// Whether both lists admit some source. An empty list admits every source.
 pub(crate) fn have_common_source(one: &[AllowedAddress], other: &[AllowedAddress]) -> bool {
+    let admits_none = |list: &[AllowedAddress]| matches!(list, [only] if only.is_none());
+    if admits_none(one) || admits_none(other) {
+        return false;
+    }
     if one.is_empty() || other.is_empty() {
         return true;
     }

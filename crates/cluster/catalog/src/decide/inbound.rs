@@ -10,9 +10,10 @@ use tandem_model::{InboundTrunk, InboundTrunkSpec, ReceivedFormat, Timestamp, Tr
 
 use super::free_trunk_id;
 use crate::lent_references::check_is_own;
-use crate::list_change::{change_list, change_regions, check_list};
-use crate::merge::{change_auth, clear_idle, keep_password, set, sync_encryption};
+use crate::list_change::{change_filter, change_regions, check_list};
+use crate::merge::{change_auth, keep_password, set, sync_encryption};
 use crate::object::stamps;
+use crate::stored_lists::{change_numbers, normalize_trunk, rewrite_callers};
 use crate::validate::{
     check_auth, check_inbound, check_media, check_trunk_claims, is_chosen_by_source,
 };
@@ -42,7 +43,7 @@ pub(super) fn create(
     random: u128,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
-    let spec = with_e164_numbers(spec.clone());
+    let spec = normalized(spec.clone());
     check_inbound(&spec)?;
     check_auth(&spec.auth)?;
     check_trunk_claims(catalog, None, &spec)?;
@@ -64,8 +65,7 @@ pub(super) fn replace(
     keep_password(&mut spec.auth, &stored.spec.auth);
     // The options are the settings that LiveKit's API does not have, so a replacement keeps the stored ones.
     spec.options.clone_from(&stored.spec.options);
-    clear_idle(&mut spec.options, &spec.numbers);
-    let spec = with_e164_numbers(spec);
+    let spec = normalized(spec);
     check_inbound(&spec)?;
     decide_update(catalog, stored, spec, now)
 }
@@ -79,17 +79,13 @@ pub(super) fn update(
     check_update(update)?;
     let stored = stored(catalog, id)?;
     let spec = updated(&stored.spec, update);
-    let spec = with_e164_numbers(spec);
+    let spec = normalized(spec);
     check_inbound(&spec)?;
     decide_update(catalog, stored, spec, now)
 }
 
-/// Writes the trunk's numbers in E.164 if they have its international prefix or its national form, because the numbers
-/// of calls are compared in that form.
-fn with_e164_numbers(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
-    let format = ReceivedFormat::of(spec.options.as_deref());
-    format.rewrite(&mut spec.numbers);
-    format.rewrite(&mut spec.allowed_numbers);
+fn normalized(mut spec: InboundTrunkSpec) -> InboundTrunkSpec {
+    normalize_trunk(&mut spec);
     spec
 }
 
@@ -132,12 +128,14 @@ fn check_update(update: &InboundTrunkUpdate) -> Result<(), Refusal> {
 
 fn updated(stored: &InboundTrunkSpec, update: &InboundTrunkUpdate) -> InboundTrunkSpec {
     let mut spec = stored.clone();
-    change_list(&mut spec.numbers, update.numbers.as_ref());
-    change_list(
+    update.options.clone().apply_to(&mut spec.options);
+    let format = ReceivedFormat::of(spec.options.as_deref());
+    change_numbers(&mut spec.numbers, update.numbers.as_ref(), |list| format.rewrite(list));
+    change_numbers(&mut spec.allowed_numbers, update.allowed_numbers.as_ref(), |list| rewrite_callers(format, list));
+    change_filter(
         &mut spec.allowed_addresses,
         update.allowed_addresses.as_ref(),
     );
-    change_list(&mut spec.allowed_numbers, update.allowed_numbers.as_ref());
     change_auth(
         &mut spec.auth,
         update.auth_username.as_deref(),
@@ -156,10 +154,9 @@ fn updated(stored: &InboundTrunkSpec, update: &InboundTrunkUpdate) -> InboundTru
         spec.media.clone_from(&update.media);
     }
     sync_encryption(&mut spec.media, &mut spec.media_encryption);
-    update.options.clone().apply_to(&mut spec.options);
     let mut options = *spec.options.take().unwrap_or_default();
     change_regions(&mut options.residency, update.regions.as_ref());
+    options.is_idle &= !update.numbers.as_ref().is_some_and(|change| change.clear);
     spec.options = options.boxed();
-    clear_idle(&mut spec.options, &spec.numbers);
     spec
 }

@@ -6,15 +6,15 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    DispatchRule, DispatchRuleId, DispatchRuleSpec, RuleAttributes, RuleDirection, RuleScope,
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, RuleAttributes, RuleDirection,
     SealedPin, Timestamp,
 };
 
 use super::first_free;
-use crate::list_change::{change_list, change_regions, check_list};
+use crate::list_change::{change_filter, change_list, change_regions, check_list};
 use crate::merge::{lift_encryption, merge_attributes, set, sync_encryption};
-use crate::numbers::{replace_prefix, shared_prefix};
 use crate::object::stamps;
+use crate::stored_lists::{change_numbers, normalize_rule, rewrite_called, rewrite_callers, rule_format, set_rule_idle};
 use crate::validate::{
     check_dial_through, check_media, check_policies, check_rule, check_rule_claims,
 };
@@ -27,8 +27,7 @@ pub(super) fn create(
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
     let mut spec = spec.clone();
-    clear_idle(&mut spec);
-    replace_scope_prefix(catalog, &mut spec.scope);
+    normalize_rule(&mut spec, || catalog);
     check_rule(&spec)?;
     check_policies(catalog, &spec.attributes, None)?;
     check_dial_through(catalog, &spec, None)?;
@@ -71,7 +70,8 @@ pub(super) fn update(
     check_list("update.regions", update.regions.as_ref())?;
     check_media("update.media", update.media.as_ref())?;
     let stored = stored_inbound(catalog, id)?;
-    let spec = updated(&stored.spec, update);
+    let mut spec = updated(&stored.spec, update);
+    change_scope(catalog, &mut spec, update);
     decide_update(catalog, stored, spec, now)
 }
 
@@ -111,8 +111,7 @@ pub(super) fn decide_update(
     mut spec: DispatchRuleSpec,
     now: Timestamp,
 ) -> Result<Vec<Event>, Refusal> {
-    clear_idle(&mut spec);
-    replace_scope_prefix(catalog, &mut spec.scope);
+    normalize_rule(&mut spec, || catalog);
     check_rule(&spec)?;
     check_policies(catalog, &spec.attributes, Some(&stored.spec.attributes))?;
     check_dial_through(catalog, &spec, Some(&stored.spec))?;
@@ -136,21 +135,20 @@ pub(super) fn updated_event(
     }))
 }
 
-/// A rule with numbers is not idle.
-fn clear_idle(spec: &mut DispatchRuleSpec) {
-    if !spec.scope.numbers.is_empty()
-        && let Some(options) = &mut spec.options
-    {
-        options.is_idle = false;
+fn change_scope(catalog: &ProjectCatalog, spec: &mut DispatchRuleSpec, update: &DispatchRuleUpdate) {
+    change_filter(&mut spec.scope.trunk_ids, update.trunk_ids.as_ref());
+    if let Some(change) = &update.numbers {
+        let mut numbers = std::mem::take(&mut spec.scope.numbers);
+        change_numbers(&mut numbers, Some(change), |list| rewrite_called(catalog, spec, list));
+        spec.scope.numbers = numbers;
+        if change.clear {
+            set_rule_idle(spec, false);
+        }
     }
-}
-
-/// Writes the rule's numbers with `+` in place of its trunks' international prefix, because the numbers of calls are
-/// compared in that form.
-fn replace_scope_prefix(catalog: &ProjectCatalog, scope: &mut RuleScope) {
-    let prefix = shared_prefix(scope.trunk_ids.iter().map(|id| catalog.trunk_prefix(id)));
-    replace_prefix(&mut scope.numbers, prefix);
-    replace_prefix(&mut scope.inbound_numbers, prefix);
+    if let Some(change) = &update.inbound_numbers {
+        let format = rule_format(catalog, spec);
+        change_numbers(&mut spec.scope.inbound_numbers, Some(change), |list| rewrite_callers(format, list));
+    }
 }
 
 /// Keeps the stored ciphertext of an unchanged PIN: encrypting the PIN again yields other bytes, which are not a
@@ -165,12 +163,6 @@ fn keep_seal(pin: &mut Option<SealedPin>, stored: Option<&SealedPin>) {
 
 fn updated(stored: &DispatchRuleSpec, update: &DispatchRuleUpdate) -> DispatchRuleSpec {
     let mut spec = stored.clone();
-    change_list(&mut spec.scope.trunk_ids, update.trunk_ids.as_ref());
-    change_list(&mut spec.scope.numbers, update.numbers.as_ref());
-    change_list(
-        &mut spec.scope.inbound_numbers,
-        update.inbound_numbers.as_ref(),
-    );
     if update.agents.is_some() {
         let mut names = spec.room.agent_names();
         change_list(&mut names, update.agents.as_ref());

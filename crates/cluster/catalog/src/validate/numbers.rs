@@ -6,7 +6,7 @@ use crate::Refusal;
 const MAX_PREFIX_DIGITS: usize = 8;
 
 /// Refuses texts that are neither a phone number nor a SIP user: no call matches them or reaches them.
-pub(crate) fn check(field: &'static str, numbers: &[PhoneNumber]) -> Result<(), Refusal> {
+fn check(field: &'static str, numbers: &[PhoneNumber]) -> Result<(), Refusal> {
     for number in numbers {
         number.check().map_err(|fault| {
             Refusal::invalid(field, format!("{field} has {:?}: {fault}", number.as_str()))
@@ -15,7 +15,7 @@ pub(crate) fn check(field: &'static str, numbers: &[PhoneNumber]) -> Result<(), 
     Ok(())
 }
 
-/// Checks the numbers of an inbound trunk, which may be prefixes and ranges.
+/// Checks a list that may have prefixes and ranges.
 pub(crate) fn check_with_blocks(
     field: &'static str,
     entries: &[PhoneNumber],
@@ -33,8 +33,7 @@ pub(crate) fn check_with_blocks(
     Ok(())
 }
 
-/// Checks the numbers of a rule or an outbound trunk. A *block*, which is a prefix or a range of numbers, would match
-/// no call in a rule, and an outbound trunk would send it as the caller's number.
+/// Checks the numbers of an outbound trunk, which would send a prefix or a range as the caller's number.
 pub(crate) fn check_without_blocks(
     field: &'static str,
     entries: &[PhoneNumber],
@@ -45,7 +44,7 @@ pub(crate) fn check_without_blocks(
         return check(field, entries);
     };
     let text = format!(
-        "{field} has {:?}, but only inbound trunks have prefixes and ranges: {remedy}",
+        "{field} has {:?}, but a call cannot come from a prefix or a range: {remedy}",
         block.as_str()
     );
     Err(Refusal::invalid(field, text))

@@ -10,7 +10,7 @@ use proptest::sample::select;
 use tandem_catalog::{
     ClusterCatalog, Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange,
 };
-use tandem_model::{
+use tandem_model::{TrunkOptions, 
     DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, MediaConfig, PhoneNumber, TrunkId,
 };
 
@@ -62,6 +62,9 @@ fn spellings(numbers: &[PhoneNumber]) -> Vec<String> {
 }
 
 fn trunk_keys(spec: &InboundTrunkSpec) -> BTreeSet<String> {
+    if spec.options.as_ref().is_some_and(|options| options.is_idle) {
+        return BTreeSet::new();
+    }
     let callers = spellings(&spec.allowed_numbers);
     let of = |called: String| {
         callers
@@ -78,6 +81,9 @@ fn rule_keys(spec: &DispatchRuleSpec) -> BTreeSet<String> {
         .iter()
         .map(ToString::to_string)
         .collect();
+    if trunks == ["none"] {
+        return BTreeSet::new();
+    }
     if trunks.is_empty() {
         trunks.push("any".to_owned());
     }
@@ -159,9 +165,10 @@ fn run(model: &mut Model, harness: &mut Harness, step: Step) {
                 model.rules.insert(rule.id.clone(), spec);
             }
         }
-        Step::ReplaceTrunk(index, spec) => {
+        Step::ReplaceTrunk(index, mut spec) => {
             if let Some(id) = nth(&model.trunks, index) {
                 let command = Command::ReplaceInboundTrunk(id.clone(), Box::new(spec.clone()));
+                spec.options = model.trunks[&id].options.clone().filter(|_| spec.numbers.is_empty());
                 put_trunk(model, harness, &id, spec, &command);
             }
         }
@@ -174,9 +181,15 @@ fn run(model: &mut Model, harness: &mut Harness, step: Step) {
         Step::ChangeNumbers(index, change) => {
             if let Some(id) = nth(&model.trunks, index) {
                 let mut spec = model.trunks[&id].clone();
+                let was_closed = !spec.numbers.is_empty() || spec.options.is_some();
                 spec.numbers = changed(&spec.numbers, &change, |number| {
                     number.normalized().into_owned()
                 });
+                let options = TrunkOptions {
+                    is_idle: was_closed && spec.numbers.is_empty() && !change.clear,
+                    ..TrunkOptions::default()
+                };
+                spec.options = options.boxed();
                 let update = InboundTrunkUpdate {
                     numbers: Some(change),
                     ..InboundTrunkUpdate::default()
@@ -188,7 +201,12 @@ fn run(model: &mut Model, harness: &mut Harness, step: Step) {
         Step::ChangeTrunks(index, change) => {
             if let Some(id) = nth(&model.rules, index) {
                 let mut spec = model.rules[&id].clone();
-                spec.scope.trunk_ids = changed(&spec.scope.trunk_ids, &change, ToString::to_string);
+                let mut trunks = changed(&spec.scope.trunk_ids, &change, ToString::to_string);
+                trunks.retain(|id| id.as_str() != "none");
+                if trunks.is_empty() && !spec.scope.trunk_ids.is_empty() && !change.clear {
+                    trunks.push(TrunkId::try_new("none").expect("an id"));
+                }
+                spec.scope.trunk_ids = trunks;
                 let update = DispatchRuleUpdate {
                     trunk_ids: Some(change),
                     ..DispatchRuleUpdate::default()

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_catalog::joining::Joining;
-use tandem_catalog::{ClusterCatalog, Envelope, shares_numbers};
+use tandem_catalog::{ClusterCatalog, Envelope, has_new_list_entries, shares_numbers};
 use tokio::sync::watch;
 
 use super::{LEDGER, SchemaLevel};
@@ -106,13 +106,17 @@ impl MemberLevels {
         envelope: &Envelope,
     ) -> Result<(), NotApplied> {
         let levels = members.map(|node| (self.of(node, before.joining()), node));
-        if let Some((level, node)) = levels.min()
-            && let Err(field) = LEDGER.check_meaning("shared-numbers", level)
-            && shares_numbers(before, envelope)
-        {
-            return Err(NotApplied::UpgradeNeeded { node, field });
-        }
-        Ok(())
+        let Some((level, node)) = levels.min() else {
+            return Ok(());
+        };
+        let check = |key, is_used: fn(&ClusterCatalog, &Envelope) -> bool| {
+            match LEDGER.check_meaning(key, level) {
+                Err(field) if is_used(before, envelope) => Err(NotApplied::UpgradeNeeded { node, field }),
+                Ok(()) | Err(_) => Ok(()),
+            }
+        };
+        check("shared-numbers", shares_numbers)?;
+        check("list-entries", has_new_list_entries)
     }
 
     /// Writes the file after each change, until it is aborted.

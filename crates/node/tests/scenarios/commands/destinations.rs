@@ -76,9 +76,9 @@ fn likely_mistakes_in_rules_get_warnings() {
         ),
         ("update spam --trunks main --priority 1", ""),
         ("update menu --priority 2", "a higher priority"),
-        ("update menu --pin 1234", "list the called numbers"),
+        ("update menu --pin 1234", ""),
         ("update spam --numbers +4930222", ""),
-        ("update spam --callers=", "rejects everybody"),
+        ("update spam --callers any", "rejects everybody"),
         ("update spam --callers +4940111", ""),
         ("create --name desk --numbers +4930222 --room desk", ""),
         (

@@ -16,19 +16,25 @@ use tandem_settings::{
 };
 use tandem_wire::admin as wire;
 
-use super::{Reader, list};
+use super::Reader;
+use super::lists::{check_account_lists, clear_any, filter, list, read_number};
 use crate::ApiError;
 
 impl Reader<'_> {
     /// Reads a new account, or the replacement of `stored`.
     pub fn account(
         &self,
-        info: wire::SipAccountInfo,
+        mut info: wire::SipAccountInfo,
         stored: Option<&Account>,
     ) -> Result<AccountSpec, ApiError> {
+        if let Some(stored) = stored {
+            check_account_lists(&info, &stored.spec)?;
+        }
+        clear_any(&mut info.allowed_addresses);
         let password = self.account_password(&info.password, stored)?;
         let spec = AccountSpec {
             password,
+            number: number(&info.number)?,
             ..read_account(info)?
         };
         self.check_password_differs(&spec, stored)?;
@@ -47,13 +53,13 @@ impl Reader<'_> {
             user: update.user.map(Into::into),
             password: update.password.map(password).transpose()?,
             name: update.name.map(Into::into),
-            number: update.number.as_deref().map(number),
+            number: update.number.as_deref().map(number).transpose()?,
             is_disabled: update.disabled,
             identity: update.identity.map(Into::into),
             metadata: update.metadata.map(Into::into),
             attributes: read_map(update.attributes),
             allowed_addresses: addresses
-                .map(|change| list(&change, read_address))
+                .map(|change| filter(&change, read_address))
                 .transpose()?,
             allowed_destinations: update
                 .allowed_destinations
@@ -127,8 +133,8 @@ pub fn wrong(field: &'static str, text: impl Display) -> ApiError {
     FieldError::about(field, text).into()
 }
 
-fn number(text: &str) -> Option<PhoneNumber> {
-    (!text.is_empty()).then(|| PhoneNumber::new(text))
+fn number(text: &str) -> Result<Option<PhoneNumber>, FieldError> {
+    (!text.is_empty()).then(|| read_number("number", text)).transpose()
 }
 
 /// One destination in its stored spelling.

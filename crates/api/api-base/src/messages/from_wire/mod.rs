@@ -3,6 +3,7 @@
 //! In an update, `None` keeps a field. An empty password or country becomes `Some(None)`, which removes the value.
 
 pub mod account;
+pub mod lists;
 
 use prost::Message as _;
 use tandem_catalog::{DispatchRuleUpdate, InboundTrunkUpdate, ListChange, OutboundTrunkUpdate};
@@ -20,6 +21,7 @@ use tandem_settings::{
 };
 use tandem_wire::livekit as wire;
 
+use self::lists::{clean_numbers, clear_any, filter, list, read_entry};
 use crate::ApiError;
 use crate::context::Context;
 
@@ -30,8 +32,11 @@ impl Reader<'_> {
     /// Reads all settings of an inbound trunk.
     pub fn inbound_trunk(
         &self,
-        info: wire::SipInboundTrunkInfo,
+        mut info: wire::SipInboundTrunkInfo,
     ) -> Result<InboundTrunkSpec, ApiError> {
+        clean_numbers("trunk.numbers", &mut info.numbers)?;
+        clean_numbers("trunk.allowed_numbers", &mut info.allowed_numbers)?;
+        clear_any(&mut info.allowed_addresses);
         let password = self.secret(&info.auth_password);
         let mut spec = read_inbound_trunk(info)?;
         spec.auth.password = password;
@@ -49,12 +54,12 @@ impl Reader<'_> {
                 .regions
                 .map(|change| list(&change, read_region))
                 .transpose()?,
-            numbers: number_list(update.numbers.as_ref())?,
+            numbers: number_list("update.numbers", update.numbers.as_ref())?,
             allowed_addresses: update
                 .allowed_addresses
-                .map(|change| list(&change, read_address))
+                .map(|change| filter(&change, read_address))
                 .transpose()?,
-            allowed_numbers: number_list(update.allowed_numbers.as_ref())?,
+            allowed_numbers: number_list("update.allowed_numbers", update.allowed_numbers.as_ref())?,
             auth_username: update.auth_username.map(Into::into),
             auth_password: update.auth_password.map(|password| self.secret(&password)),
             auth_realm: update.auth_realm.map(Into::into),
@@ -74,8 +79,9 @@ impl Reader<'_> {
     /// Reads all settings of an outbound trunk.
     pub fn outbound_trunk(
         &self,
-        info: wire::SipOutboundTrunkInfo,
+        mut info: wire::SipOutboundTrunkInfo,
     ) -> Result<OutboundTrunkSpec, ApiError> {
+        clean_numbers("trunk.numbers", &mut info.numbers)?;
         let password = self.secret(&info.auth_password);
         let mut spec = read_outbound_trunk(info)?;
         spec.auth.password = password;
@@ -91,7 +97,7 @@ impl Reader<'_> {
         Ok(OutboundTrunkUpdate {
             address: update.address.map(Into::into),
             transport: update.transport.map(read_transport),
-            numbers: number_list(update.numbers.as_ref())?,
+            numbers: number_list("update.numbers", update.numbers.as_ref())?,
             auth_username: update.auth_username.map(Into::into),
             auth_password: update.auth_password.map(|password| self.secret(&password)),
             name: update.name.map(Into::into),
@@ -112,6 +118,9 @@ impl Reader<'_> {
         &self,
         mut info: wire::SipDispatchRuleInfo,
     ) -> Result<DispatchRuleSpec, ApiError> {
+        clean_numbers("dispatch_rule.numbers", &mut info.numbers)?;
+        clean_numbers("dispatch_rule.inbound_numbers", &mut info.inbound_numbers)?;
+        clear_any(&mut info.trunk_ids);
         let pin = info.rule.as_mut().and_then(|rule| self.pin(rule));
         let room_config = info.room_config.take();
         let mut spec = read_rule(info)?;
@@ -132,10 +141,10 @@ impl Reader<'_> {
         Ok(DispatchRuleUpdate {
             trunk_ids: update
                 .trunk_ids
-                .map(|change| list(&change, read_trunk_id))
+                .map(|change| filter(&change, read_trunk_id))
                 .transpose()?,
-            numbers: number_list(update.numbers.as_ref())?,
-            inbound_numbers: number_list(update.inbound_numbers.as_ref())?,
+            numbers: number_list("update.numbers", update.numbers.as_ref())?,
+            inbound_numbers: number_list("update.inbound_numbers", update.inbound_numbers.as_ref())?,
             agents: update
                 .agents
                 .map(|change| list(&change, |name| Ok(name.to_owned())))
@@ -188,24 +197,6 @@ impl Reader<'_> {
     }
 }
 
-pub(crate) fn list<T>(
-    change: &wire::ListUpdate,
-    read: impl Fn(&str) -> Result<T, FieldError>,
-) -> Result<ListChange<T>, FieldError> {
-    let all = |texts: &[String]| {
-        texts
-            .iter()
-            .map(|text| read(text))
-            .collect::<Result<Vec<T>, FieldError>>()
-    };
-    Ok(ListChange {
-        set: all(&change.set)?,
-        add: all(&change.add)?,
-        remove: all(&change.remove)?,
-        clear: change.clear,
-    })
-}
-
 /// Reads the source of a track.
 pub fn track_source(source: wire::TrackSource) -> TrackSource {
     match source {
@@ -248,9 +239,10 @@ pub fn two_rooms(
 }
 
 fn number_list(
+    field: &str,
     change: Option<&wire::ListUpdate>,
 ) -> Result<Option<ListChange<PhoneNumber>>, FieldError> {
     change
-        .map(|change| list(change, |text| Ok(PhoneNumber::new(text))))
+        .map(|change| filter(change, |text| read_entry(field, text)))
         .transpose()
 }
