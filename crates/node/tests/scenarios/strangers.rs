@@ -349,7 +349,7 @@ const RINGING_LIMIT: usize = 32;
 /// Starts a node with the RTP ports for both legs of more than [`RINGING_LIMIT`] calls.
 fn start_forwarder() -> (TempDir, Node) {
     let data = tempfile::tempdir().expect("a folder");
-    reserve_rtp_ports(data.path(), 256);
+    reserve_rtp_ports(data.path(), 384);
     start_in(data, "", "")
 }
 
@@ -386,6 +386,44 @@ fn loop_through_a_carrier_ends() {
         .expect("a final response", |message| message.status() >= 200);
     assert_eq!(refusal.status(), 482);
     assert_eq!(refusal.call_id(), Ok(caller.call_id().as_bytes()));
+}
+
+/// A back-to-back agent makes a new call of each INVITE, keeps no header field, and passes the node's answer back.
+#[test]
+fn withheld_loop_with_music_ends() {
+    /// The limit for withheld callers, and three probes.
+    const CALLS: usize = 67;
+    let (_data, node) = start_forwarder();
+    let caller = SpoofingHost::new(&node, CARRIER);
+    let callee = ScriptedAgent::new();
+    let attributes = json!({
+        "tandem.route.forward": "number:+4930222",
+        "tandem.route.trunk": outbound_trunk(&node, callee.address, &Value::Null),
+        "tandem.wait.music": "default",
+    });
+    let rule = json!({"rule": {"dispatchRuleIndividual": {}}, "attributes": attributes});
+    node.sip_api("CreateSIPDispatchRule", &json!({"dispatch_rule": rule}));
+    let call = |index: usize| {
+        let from = ["sip:anonymous@", "sip:Restricted@", "sip:+266696687@"][index % 3];
+        let request = |method, to: &str| caller.request(method, to, "").replace("sip:eve@", from);
+        let answer = caller.ask(&request("INVITE", "<sip:400@node>"));
+        assert_eq!(answer.status(), 200);
+        let to = String::from_utf8_lossy(answer.header(HeaderName::To).expect("To"));
+        caller.send(&request("ACK", &to));
+    };
+
+    call(0);
+    for index in 1..=CALLS {
+        let invite = callee.expect("INVITE");
+        callee.answer(&invite, 100, "t", "");
+        call(index);
+        callee.answer(&invite, 200, "t", SDP);
+    }
+
+    // The node waits for 10 s of silence first.
+    let (bye, _) = caller.socket.receive_within(TIMEOUT).expect("a BYE");
+    assert_eq!(bye.call_id(), Ok(caller.call_id().as_bytes()));
+    assert!(reason(&bye).contains("loop-detected"));
 }
 
 #[test]

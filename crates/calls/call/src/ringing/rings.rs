@@ -129,7 +129,7 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
     }
 
     /// Like [`Self::start`], for callees that may lead straight back here. Returns `false` if the call is part of a
-    /// loop. In doubt, the ring waits if it `may_queue`.
+    /// loop. In doubt, the ring waits. The caller `may_wait` if it has a wait policy.
     #[must_use]
     pub fn start_unless_looping(
         &mut self,
@@ -137,11 +137,11 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
         purpose: Purpose<T>,
         steps: S,
         parties: Parties,
-        may_queue: bool,
+        may_wait: bool,
         now: Instant,
     ) -> bool {
         self.stop(caller);
-        match self.loop_guard.admit(caller, parties, may_queue, now) {
+        match self.loop_guard.admit(caller, parties, may_wait, now) {
             Admission::Ring => self.launch(caller, purpose, steps),
             Admission::Queue => {
                 let state = State::Queued(steps);
@@ -150,6 +150,13 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
             Admission::Refuse => return false,
         }
         true
+    }
+
+    /// Counts a waiting caller whose fallback number is called without a ring. Returns `false` if the call may be part of a
+    /// loop, so that the number must go through [`Self::start_unless_looping`].
+    #[must_use]
+    pub fn admit_fallback(&mut self, caller: K, parties: Parties, now: Instant) -> bool {
+        self.loop_guard.admit_at_once(caller, parties, now)
     }
 
     /// A ring is over. `fallback` is that of the caller's rule. Returns `None` if the caller has ended, or has begun
@@ -180,8 +187,13 @@ impl<K: Key, S, B, T> Rings<K, S, B, T> {
 
     /// The caller no longer waits for an attendant, so the phones of its wait policy's fallback stop.
     pub fn handle_wait_end(&mut self, caller: K) {
-        // The ring is not forgotten: one of these phones may have ended the wait.
-        if matches!(self.purpose(caller), Some(Purpose::WaitFallback)) {
+        if !matches!(self.purpose(caller), Some(Purpose::WaitFallback)) {
+            return;
+        }
+        if self.take_queued(caller).is_some() {
+            self.loop_guard.abandon(caller);
+        } else {
+            // The ring is not forgotten: one of these phones may have ended the wait.
             self.outputs.push_back(RingsOutput::Cancel(caller));
         }
     }

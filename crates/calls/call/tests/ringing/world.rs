@@ -116,8 +116,8 @@ impl World {
             other_party: None,
             target: None,
         });
-        let may_queue = self.rng.random_bool(0.9);
-        if !self.ring_unless_looping(slot, Purpose::Rule, may_queue) {
+        let may_wait = self.rng.random_bool(0.01);
+        if !self.ring_unless_looping(slot, Purpose::Rule, may_wait) {
             self.end(slot, "a loop");
         }
     }
@@ -129,7 +129,7 @@ impl World {
             1 => self.take_over(slot),
             2 => self.ring(slot, Purpose::WaitFallback),
             3 => self.rings.handle_wait_end(slot),
-            4 => drop(self.ring_unless_looping(slot, Purpose::Dial, true)),
+            4 => drop(self.ring_unless_looping(slot, Purpose::Dial, false)),
             5 => {
                 let awaited = &mut self.callers[slot].awaited;
                 awaited.take_if(|(_, purpose)| *purpose == Purpose::Dial);
@@ -146,16 +146,16 @@ impl World {
         self.rings.start(slot, purpose, steps);
     }
 
-    fn ring_unless_looping(&mut self, slot: Slot, purpose: Purpose<()>, may_queue: bool) -> bool {
+    fn ring_unless_looping(&mut self, slot: Slot, purpose: Purpose<()>, may_wait: bool) -> bool {
         let steps = self.request(slot, purpose);
         let parties = Parties {
             project: ProjectId::default(),
-            caller: "eve".into(),
+            caller: Some("eve".into()),
             called: "100".into(),
         };
         let is_admitted = self
             .rings
-            .start_unless_looping(slot, purpose, steps, parties, may_queue, self.now);
+            .start_unless_looping(slot, purpose, steps, parties, may_wait, self.now);
         self.callers[slot].awaited.take_if(|_| !is_admitted);
         self.carry_out();
         is_admitted

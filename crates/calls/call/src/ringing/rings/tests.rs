@@ -205,7 +205,7 @@ fn loop_is_refused_although_its_calls_ring_out() {
         bench.now += QUIET_TIME;
         assert_eq!(bench.rings.handle_timeout(bench.now), []);
         bench.expect(&[Start(queued.remove(0), sequence, "ann")]);
-        queued.extend(bench.call(true));
+        queued.extend(bench.call(Purpose::Rule));
     }
     assert_eq!(bench.rings.handle_timeout(bench.now), queued);
     assert_eq!(bench.rings.take_queued(queued[0]), Some(Purpose::Rule));
@@ -214,9 +214,11 @@ fn loop_is_refused_although_its_calls_ring_out() {
 }
 
 #[test]
-fn caller_above_the_limit_is_refused_unless_it_may_queue() {
+fn queued_fallback_never_rings_after_its_wait() {
     let (mut bench, ..) = Bench::with_queue();
-    assert_eq!(bench.call(false), None);
+    let caller = bench.call(Purpose::WaitFallback).expect("queued");
+    bench.rings.handle_wait_end(caller);
+    assert!(!bench.rings.involves(caller));
     bench.expect(&[]);
 }
 
@@ -257,7 +259,7 @@ impl Bench {
     /// The first of as many equal calls as may ring, and two that are queued behind them.
     fn with_queue() -> (Self, Slot, [Slot; 2]) {
         let mut bench = Self::new();
-        let mut call = || bench.call(true).expect("admitted");
+        let mut call = || bench.call(Purpose::Rule).expect("admitted");
         let ringing: [_; INITIAL_LIMIT] = std::array::from_fn(|_| call());
         let queued = [call(), call()];
         let starts = ringing
@@ -269,15 +271,15 @@ impl Bench {
     }
 
     /// `None` if the call is refused.
-    fn call(&mut self, may_queue: bool) -> Option<Slot> {
+    fn call(&mut self, purpose: Purpose<()>) -> Option<Slot> {
         let caller = self.slots.insert(());
         let parties = Parties {
             project: ProjectId::default(),
-            caller: "eve".into(),
+            caller: Some("eve".into()),
             called: "100".into(),
         };
         self.rings
-            .start_unless_looping(caller, Purpose::Rule, "ann", parties, may_queue, self.now)
+            .start_unless_looping(caller, purpose, "ann", parties, false, self.now)
             .then_some(caller)
     }
 

@@ -20,6 +20,7 @@ use tandem_audio::Sound;
 use tandem_call::ringing::{Parties, Purpose, Rings, RingsOutput, RuleFallback, Verdict};
 use tandem_call::{Input, RingOutcome};
 use tandem_dispatch::BuiltInRule;
+use tandem_model::list_entry::is_withheld;
 use tandem_model::{ParticipantSid, ReasonCode};
 use tandem_outbound::{
     Branch, OutboundRequest, PlaceError, PlacedCall, RingHandle, RingStep, RingSteps, Ringer,
@@ -179,21 +180,39 @@ fn start_unless_looping(
     purpose: Purpose<Box<AccountTransfer>>,
     cx: &mut CallContext<'_>,
 ) -> bool {
-    let parties = Parties {
-        project: call.id.project(),
-        caller: call.info.caller.clone(),
-        called: call.info.called.clone(),
-    };
-    // A wait policy may answer the calls of a loop meanwhile, which would look like the answer of a callee.
-    let may_queue = matches!(purpose, Purpose::Dial) || call.wait_policy().is_none();
+    let may_wait = !matches!(purpose, Purpose::Dial) && call.wait_policy().is_some();
     let rings = &mut cx.ringing.rings;
     let is_admitted =
-        rings.start_unless_looping(call.slot, purpose, steps, parties, may_queue, cx.now);
+        rings.start_unless_looping(call.slot, purpose, steps, parties(call), may_wait, cx.now);
     carry_out(Some(call), cx);
     if is_admitted && !cx.ringing.handles.contains_key(call.slot) {
         tracing::debug!(call = %call.id, "call is queued, as it may be part of a loop");
     }
     is_admitted
+}
+
+fn parties(call: CallProfile<'_>) -> Parties {
+    let caller = &call.info.caller;
+    Parties {
+        project: call.id.project(),
+        caller: (!is_withheld(caller)).then(|| caller.clone()),
+        called: call.info.called.clone(),
+    }
+}
+
+/// Whether the fallback number of a waiting caller may be called without a ring, which the loop guard could hold back.
+pub(super) fn admit_fallback(call: CallProfile<'_>, cx: &mut CallContext<'_>) -> bool {
+    cx.ringing
+        .rings
+        .admit_fallback(call.slot, parties(call), cx.now)
+}
+
+/// Rings the fallback of a wait policy. The call goes on with a notice if it is part of a loop.
+fn start_wait_fallback(call: CallProfile<'_>, callee: OutboundRequest, cx: &mut CallContext<'_>) {
+    let steps = vec![RingStep::All(vec![callee])];
+    if !start_unless_looping(call, steps, Purpose::WaitFallback, cx) {
+        cx.services.notice(call.id, ReasonCode::LoopDetected);
+    }
 }
 
 /// Rings the callees of a call's rule. Returns the outcome if it is known at once.
@@ -249,7 +268,7 @@ pub(super) fn ring_wait_fallback(
         return false;
     };
     request.owner = call.profile().fallback_owner();
-    start(call.profile(), request, Purpose::WaitFallback, cx);
+    start_wait_fallback(call.profile(), request, cx);
     true
 }
 
@@ -267,7 +286,7 @@ pub(super) fn ring_fallback_number(
     request.participant.attributes.extend(attributes);
     request.participant.dialtone = None;
     request.ends_with_asker = true;
-    start(call.profile(), request, Purpose::WaitFallback, cx);
+    start_wait_fallback(call.profile(), request, cx);
 }
 
 /// Stops the phones of a wait policy's fallback, because the wait is over.
