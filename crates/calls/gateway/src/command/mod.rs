@@ -30,9 +30,8 @@ use self::orders::{
     CallOrder, MoveOrder, NextTrunk, Referred, RoomBridge, ScriptOrder, SensitiveInputOrder,
     TransferOrder,
 };
-use crate::callbacks::CallbackError;
 use crate::room_join::JoinNumber;
-use crate::routing::reply::Reply;
+use crate::routing::reply::Outcome;
 use crate::saved_call::{RingingCall, SavedCall};
 use crate::slot::Slot;
 
@@ -156,7 +155,7 @@ pub struct LocatedHop {
 }
 
 /// The outcome of a request to a routing callback. `Debug` omits it, as it may have a PIN.
-pub struct RouteResponse(pub(crate) Result<Reply, CallbackError>);
+pub struct RouteResponse(pub(crate) Outcome);
 
 impl fmt::Debug for RouteResponse {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {

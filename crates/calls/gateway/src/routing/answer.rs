@@ -131,7 +131,7 @@ impl Answer {
     }
 }
 
-fn pin(text: &str) -> Result<Option<Pin>, BadAnswer> {
+pub(super) fn pin(text: &str) -> Result<Option<Pin>, BadAnswer> {
     if text.len() > MAX_PIN_DIGITS || !text.bytes().all(|octet| octet.is_ascii_digit()) {
         let remedy = format!("write at most {MAX_PIN_DIGITS} digits");
         return Err(wrong("pin", &remedy));

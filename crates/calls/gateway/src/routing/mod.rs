@@ -6,6 +6,7 @@ pub(crate) mod answer;
 pub(crate) mod derive;
 pub(crate) mod reply;
 pub(crate) mod request;
+pub(crate) mod restriction;
 pub(crate) mod summary;
 #[cfg(test)]
 mod tests;

@@ -4,10 +4,25 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use http::{Response, StatusCode};
+use tandem_http_client::RequestError;
 use tandem_model::{DispatchRule, attribute};
 
-use super::answer::{Answer, BadAnswer};
+use super::answer::{Answer, BadAnswer, MAX_ANSWER_LEN, wrong};
 use super::derive;
+use super::restriction::restriction;
+use crate::callbacks::CallbackError;
+
+/// The most octets of a response that are read. Beyond [`MAX_ANSWER_LEN`], only `refuse` and `pin` count.
+pub(crate) const MAX_BODY_LEN: usize = 8 * MAX_ANSWER_LEN;
+/// Some frameworks write it, and a reader may ignore it (RFC 8259 §8.1).
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+
+/// The outcome of the request.
+pub(crate) struct Outcome {
+    pub(crate) reply: Result<Reply, CallbackError>,
+    /// The refusal or the PIN of the body, which also holds if the reply cannot be used.
+    pub(crate) restriction: Answer,
+}
 
 /// A response that has been read.
 pub(crate) struct Reply {
@@ -25,11 +40,30 @@ pub(crate) struct Decision {
     pub(crate) body: Bytes,
 }
 
-impl Reply {
-    pub(crate) fn new(response: &Response<Bytes>, rule: &Arc<DispatchRule>) -> Self {
+impl Outcome {
+    /// `received` is the part of the body that has arrived.
+    pub(crate) fn new(
+        result: Result<Response<Bytes>, CallbackError>,
+        received: &[u8],
+        rule: &Arc<DispatchRule>,
+    ) -> Self {
+        let body = received.strip_prefix(BYTE_ORDER_MARK).unwrap_or(received);
+        let status = result.map(|response| response.status());
+        // The page of a crash may quote the application's source, which has these names.
+        let is_error_page = status.as_ref().is_ok_and(|status| !status.is_success())
+            && !body.trim_ascii_start().starts_with(b"{");
+        let reply = status.and_then(|status| {
+            if status.is_success() && body.len() > MAX_ANSWER_LEN {
+                return Err(RequestError::Body.into());
+            }
+            Ok(Reply {
+                status,
+                decision: Decision::new(body, rule),
+            })
+        });
         Self {
-            status: response.status(),
-            decision: Decision::new(response.body(), rule),
+            reply,
+            restriction: restriction(if is_error_page { &[] } else { body }),
         }
     }
 }
@@ -37,6 +71,10 @@ impl Reply {
 impl Decision {
     pub(super) fn new(body: &[u8], rule: &Arc<DispatchRule>) -> Result<Self, BadAnswer> {
         let answer = Answer::parse(body)?;
+        let named = restriction(body);
+        if named.refuse != answer.refuse || named.pin != answer.pin {
+            return Err(wrong("the answer", "write refuse or pin only once"));
+        }
         let rule = derive::with_answer(rule, &answer)?;
         // The rule's own document was checked when it was written.
         if answer.attributes.contains_key(attribute::VOICE_TWIML)

@@ -6,7 +6,8 @@ use tandem_dispatch::{BuiltInRule, SplitCall, with_chosen_agent};
 use tandem_model::{AgentDispatch, Attributes, CallId, DispatchRule, StreamFormat};
 
 use super::answer::{Answer, BadAnswer};
-use super::reply::Decision;
+use super::reply::{Decision, Outcome};
+use super::restriction::restriction;
 use super::{derive, summary};
 
 /// A rule with these attributes after `tandem.`, and with the agents `desk` and `notes`.
@@ -163,6 +164,74 @@ fn faults_name_the_field_and_no_value() {
     }
 }
 
+/// The status, the PIN, or nothing.
+fn shown(answer: &Answer) -> String {
+    let pin = answer
+        .pin
+        .as_ref()
+        .map(|pin| format!("pin {}", pin.reveal()));
+    let refusal = answer.refuse.map(|status| status.to_string());
+    refusal.or(pin).unwrap_or_default()
+}
+
+#[test]
+fn wrong_answer_keeps_its_refusal_or_pin() {
+    for (body, expected) in [
+        (r#"{"refuse": 486, "reason": "x"}"#, "486"),
+        (r#"{"pin": "1", "refuse": "603"}"#, "603"),
+        (r#"{"refuse": true}"#, "403"),
+        (r#"{"refuse": 200}"#, "403"),
+        (r#"{"Refuse": 486}"#, "486"),
+        (r#"{"\u0072efuse": 486, "a": 1}"#, "486"),
+        (r#"{"refuse": 486, "refuse": null}"#, "486"),
+        (r#"{"data": {"refuse": 486}}"#, "486"),
+        (r#"[{"refuse": 486}]"#, "486"),
+        (r#""{\"refuse\": 486}""#, "486"),
+        ("Warning: can't\n{'refuse': 486}", "486"),
+        (r#"{"a": "5" disk", refuse: 486,}"#, "486"),
+        (r#"{} {"refuse": 486}"#, "486"),
+        (r#"{"refuse": 48"#, "403"),
+        (r#"{"refuse"#, "403"),
+        (r#"{"pin": 4711}"#, "pin 4711"),
+        (r#"{"pin": 0471}"#, "pin 0471"),
+        (r#"{"pin": "4711", "pin": ""}"#, "pin 4711"),
+        (r#"{"pin": "4711", "refuse": false}"#, "pin 4711"),
+        (r#"{"pin": "4711", "voice_url": "ftp://a"}"#, "pin 4711"),
+        (r#"{"pin": "4711", "room_na"#, "pin 4711"),
+        (r#"{"pin": "1", "pin": "2"}"#, "403"),
+        (r#"{"pin": "47 11"}"#, "403"),
+        (r#"{"pin": [4711]}"#, "403"),
+        (r#"{"pin": "47"#, "403"),
+        (r#"{"pin": 47"#, "403"),
+        (r#"{"pin": null, "refuse": null, "a": "refuse"}"#, ""),
+        (r#"{"attributes": {"pin": "1"}, "a": 1}"#, ""),
+        ("{'pin': None}", ""),
+        ("<p>Connection refused. Enter your pin: 1, or spin: 2", ""),
+    ] {
+        assert!(
+            Decision::new(body.as_bytes(), &rule(&[])).is_err(),
+            "{body}"
+        );
+        assert_eq!(shown(&restriction(body.as_bytes())), expected, "{body}");
+    }
+    let utf16 = "\u{feff}{\"refuse\": 486}".encode_utf16();
+    let utf16 = Vec::from_iter(utf16.flat_map(u16::to_le_bytes));
+    assert_eq!(restriction(&utf16).refuse, Some(486));
+}
+
+#[test]
+fn error_status_restricts_only_with_an_object() {
+    for (body, expected) in [
+        ("\u{feff}{\"refuse\": 486}", "486"),
+        (r#"<pre>return {"refuse": 486}"#, ""),
+    ] {
+        let mut response = http::Response::default();
+        *response.status_mut() = http::StatusCode::FORBIDDEN;
+        let outcome = Outcome::new(Ok(response), body.as_bytes(), &rule(&[]));
+        assert_eq!(shown(&outcome.restriction), expected);
+    }
+}
+
 #[test]
 fn record_has_no_secrets() {
     let answer = json!({
@@ -213,6 +282,7 @@ proptest! {
         let rule = rule(&[("route.url", "https://app.test"), ("route.trunk", "ST_own")]);
         for body in [&body[..], &body[..body.len().saturating_sub(cut)]] {
             let Ok(answer) = Answer::parse(body) else { continue };
+            prop_assert_eq!(shown(&restriction(body)), shown(&answer));
             prop_assert!(summary::of(&answer).iter().all(|(_, value)| value.len() <= 256));
             let Ok(changed) = derive::with_answer(&rule, &answer) else { continue };
             let attributes = &changed.spec.attributes;

@@ -213,6 +213,32 @@ fn rule_applies_after_a_wrong_answer() {
 }
 
 #[test]
+fn wrong_answer_still_refuses_or_asks_for_its_pin() {
+    let (data, server) = (tempfile::tempdir().expect("a folder"), Server::start());
+    let node = start(data.path(), &asking(&server));
+    let padded = |len| format!(r#""metadata": "{}""#, "a".repeat(len));
+    for (status, body) in [
+        (200, r#"{"refuse": 603, "reason": "x"}"#.to_owned()),
+        (403, r#"{"refuse": 603}"#.to_owned()),
+        (200, format!(r#"{{{}, "refuse": 603}}"#, padded(40_000))),
+        (200, format!(r#"{{"refuse": 603, {}}}"#, padded(400_000))),
+    ] {
+        let phone = invite(&node, "anna", "");
+        server.next().respond(status, &body);
+        let response = phone.expect("a response", |message| message.status() > 100);
+        assert_eq!(response.status(), 603);
+    }
+
+    let mut phone = invite(&node, "anna", "");
+    server.next().answer(&json!({"pin": 73}));
+    phone.answered(1);
+    expect_prompt(&mut phone);
+    phone.dial("74#");
+    let bye = phone.expect("BYE", |message| message.bytes().starts_with(b"BYE"));
+    assert!(reason(&bye).contains("wrong-pin"));
+}
+
+#[test]
 fn rule_applies_after_the_timeout() {
     let (data, server) = (tempfile::tempdir().expect("a folder"), Server::start());
     let node = start(
@@ -252,6 +278,18 @@ fn caller_without_the_trunks_password_causes_no_request() {
     stranger.expect_status(407);
     let _anna = invite(&node, "anna", "");
     assert_eq!(server.next().call()["from"], "anna");
+}
+
+#[test]
+fn withheld_callers_have_identities_of_their_own() {
+    let (data, server) = (tempfile::tempdir().expect("a folder"), Server::start());
+    let node = start(data.path(), &asking(&server));
+    for from in ["Restricted", "0000000000", "+266696687"] {
+        let _phone = invite(&node, from, "");
+        let call = server.next().call();
+        let id = call["call_id"].as_str().expect("an id");
+        assert_eq!(call["participant_identity"], format!("sip_{id}"));
+    }
 }
 
 #[test]

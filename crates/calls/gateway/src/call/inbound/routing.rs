@@ -4,7 +4,8 @@
 //! callback*: an HTTP server of the application that is asked about each call. The server's JSON `Answer` may refuse
 //! the call, ask for a PIN, or change the rule for this call.
 //!
-//! The call gets a changed copy of its rule. If the callback fails in any way, the call keeps the rule itself.
+//! The call gets a changed copy of its rule. If the callback fails in any way, the call keeps the rule itself,
+//! but a refusal or a PIN in the response still holds.
 
 mod ask;
 mod failure;
@@ -14,6 +15,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use serde_json::json;
 use tandem_call::{Input, PinCheck, RouteOutcome};
 use tandem_catalog::ProjectCatalog;
 use tandem_dispatch::{SplitCall, with_chosen_agent};
@@ -22,11 +24,12 @@ use tandem_model::{CallId, DispatchRule, HttpMethod, Pin, ReasonCode, RoutingPol
 use self::ask::ask;
 use self::failure::Failure;
 use crate::call::{CallContext, Inbound, Side, SipSession};
-use crate::callbacks::PendingCallback;
+use crate::callbacks::{CallbackError, PendingCallback};
 use crate::command::RouteResponse;
 use crate::record;
 use crate::routing::answer::Answer;
 use crate::routing::derive;
+use crate::routing::reply::{Outcome, Reply};
 use crate::saved_call::SavedCall;
 use crate::services::Services;
 use crate::timeline::PendingStep;
@@ -169,7 +172,8 @@ pub(in crate::call) fn begin(call: &mut SipSession<'_>, cx: &mut CallContext<'_>
         }
         Err(failure) => {
             step.finish(|step| failure.describe(step));
-            report::failed(call.id, &failure, Duration::ZERO, cx.services);
+            let answer = Answer::default();
+            report::failed(call.id, &failure, &answer, Duration::ZERO, cx.services);
             Some(decide(
                 call.side.inbound()?,
                 call.id,
@@ -198,10 +202,11 @@ pub(in crate::call) fn handle_response(
     let Asking { step, since, .. } = inbound.routing.take_request()?;
     let duration = now - since;
     let catalog = services.plane.catalog_of(project);
+    let Outcome { reply, restriction } = response.0;
     // The step gets no document, because the answer may have a PIN. The record has a summary without secrets.
     let followed = step.finish(|step| {
-        step.status = response.0.as_ref().ok().map(|reply| reply.status.as_u16());
-        follow(response, &mut inbound.rule, &catalog).inspect_err(|failure| failure.describe(step))
+        step.status = reply.as_ref().ok().map(|reply| reply.status.as_u16());
+        follow(reply, &mut inbound.rule, &catalog).inspect_err(|failure| failure.describe(step))
     });
     let answer = match followed {
         Ok((answer, body)) => {
@@ -210,8 +215,12 @@ pub(in crate::call) fn handle_response(
             Some(answer)
         }
         Err(failure) => {
-            report::failed(call.id, &failure, duration, services);
-            None
+            report::failed(call.id, &failure, &restriction, duration, services);
+            // Another gateway must ask for the PIN too, and reads only valid answers.
+            if let Some(pin) = &restriction.pin {
+                call.info.route_answer = json!({"pin": pin.reveal()}).to_string().into();
+            }
+            Some(restriction)
         }
     };
     Some(decide(
@@ -225,11 +234,11 @@ pub(in crate::call) fn handle_response(
 
 /// Changes the rule by the response, and returns the answer with its bytes. A failure leaves the rule as it is.
 fn follow(
-    response: RouteResponse,
+    reply: Result<Reply, CallbackError>,
     rule: &mut Arc<DispatchRule>,
     catalog: &ProjectCatalog,
 ) -> Result<(Answer, Bytes), Failure> {
-    let reply = response.0?;
+    let reply = reply?;
     if !reply.status.is_success() {
         return Err(Failure::Status(reply.status));
     }

@@ -14,8 +14,7 @@ use crate::call::options::CallProfile;
 use crate::call::room::entry::first_entry;
 use crate::callbacks::PendingCallback;
 use crate::command::{CallCommand, RouteResponse};
-use crate::routing::answer::MAX_ANSWER_LEN;
-use crate::routing::reply::Reply;
+use crate::routing::reply::{MAX_BODY_LEN, Outcome};
 use crate::routing::request::{self, CallToRoute};
 use crate::services::Services;
 
@@ -36,12 +35,12 @@ pub(super) fn ask(
     let slot = call.slot;
     let sender = node.command_sender.clone();
     let rule = Arc::clone(&inbound.rule);
-    let on_done = move |result: Result<_, _>| {
-        let reply = result.map(|response| Reply::new(&response, &rule));
-        CallCommand::Routed(Box::new(RouteResponse(reply))).post(slot, &sender);
+    let on_done = move |result: Result<_, _>, received: &[u8]| {
+        let outcome = Outcome::new(result, received, &rule);
+        CallCommand::Routed(Box::new(RouteResponse(outcome))).post(slot, &sender);
     };
     let span = spans::routing_callback(call.span);
-    Ok(callbacks.send(request, signer, timeout, MAX_ANSWER_LEN, span, on_done))
+    Ok(callbacks.send(request, signer, timeout, MAX_BODY_LEN, span, on_done))
 }
 
 /// The contents of the request. The callback learns no more of a hidden caller than the room does.

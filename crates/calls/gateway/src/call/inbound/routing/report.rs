@@ -34,13 +34,21 @@ pub(super) fn answered(call: &CallId, answer: &Answer, duration: Duration, servi
     write_record(call, route, services);
 }
 
-pub(super) fn failed(call: &CallId, failure: &Failure, duration: Duration, services: &Services) {
+/// `restriction` is the part of the answer that holds nevertheless.
+pub(super) fn failed(
+    call: &CallId,
+    failure: &Failure,
+    restriction: &Answer,
+    duration: Duration,
+    services: &Services,
+) {
     let (outcome, reason) = failure.kind();
     // The failure is not logged, because its text may have a name that the server has chosen.
     tracing::debug!(%call, outcome, ?duration, "the routing callback has failed, so the rule applies");
     instruments::route_callback(outcome, duration);
     services.notice(call, reason);
     let route = RouteRecord {
+        answer: summary::of(restriction),
         fault: record::texts::cut(&failure.to_string()).into(),
         duration,
         ..RouteRecord::new(outcome)
