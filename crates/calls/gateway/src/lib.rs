@@ -63,6 +63,7 @@ pub use outbound::originator::Originator;
 pub use room_join::JoinNumber;
 pub use services::{Recordings, Services};
 pub use slot::Slot;
+pub use status_callbacks::FinalCallbacks;
 pub use tandem_call::AnswerPolicy;
 pub use tandem_limits::LockoutPolicy;
 pub use tandem_registrar::Policy as RegistrarPolicy;

@@ -27,6 +27,7 @@ use crate::guard::DestinationGuard;
 use crate::record::{repair, steps};
 use crate::sip::dialog_tags::DialogTags;
 use crate::speech_meter::CallMeter;
+use crate::status_callbacks::FinalCallbacks;
 use crate::timeline::Timeline;
 
 /// The services that a gateway uses.
@@ -54,6 +55,8 @@ pub struct Services {
     pub media: Media,
     /// Requests to the servers of applications.
     pub callbacks: Callbacks,
+    /// The last status callbacks of calls.
+    pub final_callbacks: Arc<FinalCallbacks>,
     /// Media streams to bots.
     pub streams: Streams,
     /// Speech and files for callers.

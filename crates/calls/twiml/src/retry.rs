@@ -17,7 +17,8 @@ pub struct RetryPolicy {
     pub timeout: Duration,
     /// The pause before the first retry. Each further one is twice as long.
     pub pause: Duration,
-    retries: u8,
+    /// `None` if the sender has its own bound.
+    retries: Option<u8>,
     causes: Vec<RequestFailure>,
 }
 
@@ -41,7 +42,7 @@ impl RetryPolicy {
         let policy = Self {
             timeout: MAX_TIMEOUT,
             pause: Duration::ZERO,
-            retries: 1,
+            retries: Some(1),
             causes: vec![RequestFailure::Connection],
         };
         policy.with_overrides(url)
@@ -54,8 +55,18 @@ impl RetryPolicy {
         let policy = Self {
             timeout: MAX_TIMEOUT,
             pause: Duration::from_secs(1),
-            retries: 4,
+            retries: Some(4),
             causes: vec![Connection, Timeout, ServerError],
+        };
+        policy.with_overrides(url)
+    }
+
+    /// For the last status callback of a call, whose queue decides on the pauses and their end.
+    #[must_use]
+    pub fn of_final_callback(url: &CallbackUrl) -> Self {
+        let policy = Self {
+            retries: None,
+            ..Self::of_status_callback(url)
         };
         policy.with_overrides(url)
     }
@@ -63,13 +74,13 @@ impl RetryPolicy {
     /// Whether another attempt follows a failure, after this many retries.
     #[must_use]
     pub fn allows_retry(&self, failure: RequestFailure, retries: u8) -> bool {
-        retries < self.retries && self.causes.contains(&failure)
+        self.retries.is_none_or(|max| retries < max) && self.causes.contains(&failure)
     }
 
     fn with_overrides(mut self, url: &CallbackUrl) -> Self {
         for (name, value) in form_urlencoded::parse(url.fragment().as_bytes()) {
             match (&*name, value.parse::<u16>()) {
-                ("rc", Ok(count)) => self.retries = count.min(MAX_RETRIES.into()) as u8,
+                ("rc", Ok(count)) => self.retries = Some(count.min(MAX_RETRIES.into()) as u8),
                 // One timeout stands for the time to read and the total time.
                 ("rt" | "tt", Ok(millis)) => {
                     self.timeout =
@@ -109,5 +120,16 @@ mod tests {
         assert!(patient.allows_retry(RequestFailure::ServerError, 1));
         assert!(!patient.allows_retry(RequestFailure::ServerError, 2));
         assert_eq!(patient.timeout, Duration::from_secs(3));
+    }
+
+    #[test]
+    fn only_its_url_limits_the_retries_of_a_final_callback() {
+        for (url, is_repeated) in [("https://a.test", true), ("https://a.test#rc=2", false)] {
+            let policy = RetryPolicy::of_final_callback(&CallbackUrl::try_new(url).expect("a URL"));
+            assert_eq!(
+                policy.allows_retry(RequestFailure::Connection, u8::MAX),
+                is_repeated
+            );
+        }
     }
 }

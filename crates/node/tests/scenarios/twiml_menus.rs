@@ -197,6 +197,34 @@ fn failed_status_callback_is_repeated() {
 }
 
 #[test]
+fn final_status_callback_outlives_an_outage_and_a_crash() {
+    let data = tempfile::tempdir().expect("a folder");
+    let server = crate::routing::server::Server::start();
+    let node = Node::start(data.path(), &[]);
+    let attributes = json!({"tandem.voice.twiml": "<Response><Reject/></Response>", "tandem.voice.status_url": server.url()});
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+    Phone::new(node.sip, "anna", "100", Codec::Pcmu, ANNA_TONE).invite(1, "");
+    server.next().respond(503, "");
+    let unanswered = server.next();
+
+    drop(node);
+    let node = Node::start(data.path(), &[]);
+
+    let asked = server.next();
+    assert_eq!(asked.body, unanswered.body);
+    let fields = Vec::from_iter(form_urlencoded::parse(asked.body.as_bytes()).into_owned());
+    let signature = tandem_twiml::signature("secret", &server.url(), &fields);
+    assert_eq!(asked.headers["x-twilio-signature"], signature);
+    asked.respond(204, "");
+    let events = until("the callback is delivered", || {
+        let (_, mut list) = node.post("/twirp/tandem.admin.v1.Admin/ListWebhookEvents", &json!({}));
+        Some(list["events"].take()).filter(|events| events[0]["state"] == "delivered")
+    });
+    assert_eq!(events.as_array().map(Vec::len), Some(1));
+    assert!(!server.has_request());
+}
+
+#[test]
 fn spoken_answer_is_asked_again_after_a_crash_and_never_kept() {
     let data = tempfile::tempdir().expect("a folder");
     let recogniser = Recogniser::start();

@@ -28,6 +28,10 @@ pub struct Delivery {
     /// The project of the event; empty for the default one.
     #[prost(string, tag = "8")]
     pub project: String,
+    /// Only for a status callback, whose URL belongs to its call: the encrypted destination, which its
+    /// [`CallbackSender`](crate::CallbackSender) reads.
+    #[prost(bytes = "bytes", optional, tag = "9")]
+    pub callback: Option<Bytes>,
 }
 
 impl Delivery {

@@ -100,7 +100,7 @@ impl Mirror {
         let mut changes = Vec::new();
         if let Some((_, delivery, status)) = undelivered {
             if self.copied.insert(sequence) {
-                changes.push(Change::Added(delivery.clone()));
+                changes.push(Change::added(delivery.clone()));
             }
             changes.push(Change::Status(status.clone()));
         } else if self.copied.remove(&sequence) {

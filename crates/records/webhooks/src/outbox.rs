@@ -2,6 +2,7 @@
 //! object whose end must be reported even after a crash. A delivery that is *set aside* has the state `Failed`, and
 //! waits for an operator to resend it.
 
+mod adopted;
 mod followers;
 mod projects;
 
@@ -45,6 +46,8 @@ pub(crate) struct Outbox {
     /// Pending deliveries that were set aside for others since [`Self::take_displaced`].
     displaced: Vec<Displaced>,
     followers: Followers,
+    /// The deliveries that this process has adopted from each node. Some may no longer be pending.
+    adopted_by_owner: HashMap<u64, Vec<u64>>,
 }
 
 /// A delivery that its receiver's schedule must forget.
@@ -67,7 +70,7 @@ impl Outbox {
     pub(crate) fn add(&mut self, delivery: Delivery) -> DeliveryState {
         let has_space = self.make_space(&delivery);
         let sequence = self.last_sequence + 1;
-        self.record(sequence, Change::Added(delivery));
+        self.record(sequence, Change::added(delivery));
         if has_space {
             return DeliveryState::Pending;
         }
@@ -82,7 +85,7 @@ impl Outbox {
             return;
         }
         let sequence = self.last_sequence + 1;
-        self.record(sequence, Change::Added(delivery));
+        self.record(sequence, Change::added(delivery));
         self.set_status(sequence, status);
     }
 
@@ -212,7 +215,7 @@ impl Outbox {
     pub(crate) fn snapshot(&self) -> Vec<Record> {
         let deliveries = self.entries(..).flat_map(|(sequence, delivery, status)| {
             [
-                Change::Added(delivery.clone()),
+                Change::added(delivery.clone()),
                 Change::Status(status.clone()),
             ]
             .map(|change| Record::new(sequence, change))
@@ -273,7 +276,7 @@ impl Outbox {
     fn apply(&mut self, Record { sequence, change }: Record) {
         self.last_sequence = self.last_sequence.max(sequence);
         match change {
-            Some(Change::Added(delivery)) => {
+            Some(Change::Added(delivery) | Change::AddedCallback(delivery)) => {
                 self.insert(sequence, delivery, DeliveryStatus::default())
             }
             Some(Change::Status(status)) => {

@@ -20,7 +20,7 @@ pub(crate) struct Record {
     /// The number of the delivery or subject. Numbers increase in the order of the events.
     #[prost(uint64, tag = "1")]
     pub(crate) sequence: u64,
-    #[prost(oneof = "Change", tags = "2, 3, 4, 5")]
+    #[prost(oneof = "Change", tags = "2, 3, 4, 5, 6")]
     pub(crate) change: Option<Change>,
 }
 
@@ -34,6 +34,18 @@ pub(crate) enum Change {
     Removed(()),
     #[prost(message, tag = "5")]
     Subject(Subject),
+    /// A node with 0.4.0 skips this record. It would read `Added` without the destination, and report a failing receiver.
+    #[prost(message, tag = "6")]
+    AddedCallback(Delivery),
+}
+
+impl Change {
+    pub(crate) fn added(delivery: Delivery) -> Self {
+        match delivery.callback {
+            Some(_) => Self::AddedCallback(delivery),
+            None => Self::Added(delivery),
+        }
+    }
 }
 
 impl Record {

@@ -8,8 +8,8 @@ use crate::{Delivery, DeliveryStatus, Subject};
 
 samples! { s,
     struct Record { sequence, change }
-    enum Change { Added(s.any()), Status(s.any()), Removed(()), Subject(s.any()) }
-    struct Delivery { event_id, event, receiver, room, call, created_at, body, project }
+    enum Change { Added(s.any()), Status(s.any()), Removed(()), Subject(s.any()), AddedCallback(s.any()) }
+    struct Delivery { event_id, event, receiver, room, call, created_at, body, project, callback }
     struct DeliveryStatus { state: s.within(0..3), attempts, error }
     struct Subject { id, final_event, project }
 }

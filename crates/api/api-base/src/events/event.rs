@@ -169,6 +169,7 @@ impl Event {
             room: self.room,
             call: self.call,
             created_at: at.unix_nanos,
+            callback: None,
             // Without spare capacity, which the limits of the outbox would not count.
             body: body.to_string().into_bytes().into_boxed_slice().into(),
         };

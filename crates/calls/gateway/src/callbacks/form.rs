@@ -12,10 +12,11 @@ use tandem_health::{Check, Incident};
 use tandem_http_client::RequestError;
 use tandem_model::{CallId, HttpMethod, StepError, StepKind};
 use tandem_pools::Permit;
-use tandem_signing::{Signer, UnsignedRequest};
+use tandem_signing::{SignError, Signer, UnsignedRequest};
 use tandem_tasks::lock;
 use tandem_telemetry::spans;
 use tandem_twiml::{Cookies, MAX_DOCUMENT_LEN, RequestFailure, RetryPolicy, Target, resolve};
+use tandem_webhooks::{Failure, is_temporary};
 use tokio::time::{Instant, timeout_at};
 
 use super::attempt::{Attempt, Page};
@@ -76,13 +77,7 @@ impl FormRequest {
         let span = spans::status_callback(self.traceparent.as_deref());
         let sending = pin!(self.send(StepKind::StatusCallback, &policy, callbacks));
         let attempt = traced(span, sending, Attempt::status).await;
-        let page = attempt.finish(|page, step| {
-            if step.error.is_none() {
-                step.detail = self.event().unwrap_or_default().into();
-            }
-            page
-        });
-        let failure = match page.map(|page| page.response.status()) {
+        let failure = match self.record(attempt) {
             Ok(status) if status.is_success() => {
                 tracing::debug!(call = %self.call, "a status callback is accepted");
                 return self.incident().resolve();
@@ -92,6 +87,49 @@ impl FormRequest {
         };
         tracing::warn!(call = %self.call, ?url, %failure, "a status callback has failed");
         self.report_failure(&failure);
+    }
+
+    /// Sends a status callback once for the queue of webhooks, which has repeated it this often.
+    pub(crate) async fn deliver(&self, retries: u8, callbacks: &Callbacks) -> Result<(), Failure> {
+        let policy = RetryPolicy::of_final_callback(&self.target.url);
+        let span = spans::status_callback(self.traceparent.as_deref());
+        let sending = pin!(self.follow(StepKind::StatusCallback, policy.timeout, callbacks));
+        let attempt = traced(span, sending, Attempt::status).await;
+        let causes = match attempt.status() {
+            Ok(status) if is_temporary(status) && status.is_client_error() => {
+                vec![RequestFailure::ClientError, RequestFailure::ServerError]
+            }
+            // The voter that signs may be away for a moment.
+            Err(CallbackError::Unsigned(SignError::NoSecret(_))) => {
+                vec![RequestFailure::Connection]
+            }
+            Ok(_) | Err(_) => Vec::from_iter(failure_of(&attempt)),
+        };
+        let text = match self.record(attempt) {
+            Ok(status) if status.is_success() => return Ok(()),
+            // The status was a success, and the body does not count.
+            Err(CallbackError::Request(RequestError::Body)) => return Ok(()),
+            Ok(status) => format!("it answers {status}"),
+            Err(error) => error.to_string(),
+        };
+        if causes
+            .into_iter()
+            .any(|cause| policy.allows_retry(cause, retries))
+        {
+            Err(Failure::Temporary(text))
+        } else {
+            Err(Failure::Permanent(text))
+        }
+    }
+
+    /// Writes an attempt of a status callback into the timeline.
+    fn record(&self, attempt: Attempt) -> Result<StatusCode, CallbackError> {
+        attempt.finish(|page, step| {
+            if step.error.is_none() {
+                step.detail = self.event().unwrap_or_default().into();
+            }
+            page.map(|page| page.response.status())
+        })
     }
 
     /// Records a status callback that is never sent.
@@ -224,7 +262,14 @@ impl FormRequest {
         let headers = HeaderMap::from_iter(cookie.map(|value| (COOKIE, value)));
         // Applications respond to status callbacks with TwiML too.
         let response = callbacks
-            .exchange(request, headers, &self.signer, timeout, MAX_DOCUMENT_LEN)
+            .exchange(
+                request,
+                headers,
+                &self.signer,
+                timeout,
+                MAX_DOCUMENT_LEN,
+                |_| (),
+            )
             .await?;
         for value in response.headers().get_all(SET_COOKIE) {
             lock(&self.cookies).set(url, value.to_str().unwrap_or_default());

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{CountryCode, MachinePolicy, PhoneNumber, StatusEvent, VoicePolicy};
+use tandem_model::{CallId, CountryCode, MachinePolicy, PhoneNumber, StatusEvent, VoicePolicy};
+use tandem_signing::Signer;
 use tandem_twiml::{Target, rfc2822};
 
 use crate::callbacks::{Fields, FormRequest, field};
@@ -16,13 +17,12 @@ use crate::services::Services;
 /// Stands for a number that the call hides, as in the voice webhook.
 const HIDDEN: &str = "anonymous";
 
-/// `None` if the policy does not ask for the event.
-pub(super) fn request(
+/// The target and the fields of an event. `None` if the policy does not ask for it.
+pub(super) fn of_event(
     event: StatusEvent,
     policy: &VoicePolicy,
     record: &CallRecord,
-    services: &Services,
-) -> Option<FormRequest> {
+) -> Option<(Target, Fields)> {
     let target = Target {
         url: policy
             .status_url
@@ -62,7 +62,7 @@ pub(super) fn request(
         let status = record.final_status.filter(|status| *status != 0);
         fields.extend(status.map(|status| field("SipResponseCode", status)));
     }
-    Some(signed(target, fields, record, services))
+    Some((target, fields))
 }
 
 /// The request to Twilio's `AsyncAmdStatusCallback`; `None` if the policy has no URL.
@@ -84,7 +84,7 @@ pub(super) fn detection(
 }
 
 /// A request in the name of the call's API key, with the fields that all requests have.
-fn signed(
+pub(super) fn signed(
     target: Target,
     mut fields: Fields,
     record: &CallRecord,
@@ -94,8 +94,7 @@ fn signed(
         .callbacks
         .keys()
         .signer(record.id.project(), record.details.api_key.as_deref());
-    fields.push(field("AccountSid", signer.name()));
-    fields.push(field("CallSid", record.id.to_sid()));
+    fields.extend(sids(&record.id, &signer));
     FormRequest {
         call: record.id.clone(),
         traceparent: record.details.traceparent.clone(),
@@ -105,6 +104,13 @@ fn signed(
         cookies: Arc::default(),
         timeline: services.timeline(&record.id, record.sip_call_id.as_bytes()),
     }
+}
+
+pub(super) fn sids(call: &CallId, signer: &Signer) -> [(String, String); 2] {
+    [
+        field("AccountSid", signer.name()),
+        field("CallSid", call.to_sid()),
+    ]
 }
 
 /// `None` unless machine detection has a result.

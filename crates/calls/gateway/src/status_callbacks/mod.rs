@@ -1,5 +1,6 @@
 //! Twilio's status callbacks, which tell an application that a call is placed, rings, is answered or has ended.
 
+mod final_callbacks;
 mod form;
 
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use tandem_dispatch::rule_after;
 use tandem_model::{DispatchRule, MachinePolicy, StatusEvent, VoicePolicy};
 use tandem_outbound::OutboundRequest;
 
+pub use self::final_callbacks::FinalCallbacks;
 pub(crate) use self::form::{number_fields, optional_fields};
 use crate::callbacks::{CallbackQueue, Fields};
 use crate::services::Services;
@@ -83,16 +85,28 @@ impl StatusCallbacks {
             return;
         }
         let recording = std::mem::take(&mut self.recording);
+        if event == StatusEvent::Completed
+            && let Some(ended) = self.queue.close()
+        {
+            services.final_callbacks.hold_until(&record.id, ended);
+        }
         let mut told = Vec::new();
         for policy in policy.into_iter().chain(self.former.iter().rev()) {
             if !told.contains(&&policy.status_url)
-                && let Some(mut request) = form::request(event, policy, record, services)
+                && let Some((target, mut fields)) = form::of_event(event, policy, record)
             {
                 told.push(&policy.status_url);
-                request.fields.extend_from_slice(&recording);
-                request.timeline = request.timeline.with_words(words.clone());
+                fields.extend_from_slice(&recording);
                 tracing::debug!(call = %record.id, ?event, "a call sends a status callback");
-                self.queue.push(request, &services.callbacks);
+                if event == StatusEvent::Completed {
+                    services
+                        .final_callbacks
+                        .queue(target, fields, record, words);
+                } else {
+                    let mut request = form::signed(target, fields, record, services);
+                    request.timeline = request.timeline.with_words(words.clone());
+                    self.queue.push(request, &services.callbacks);
+                }
             }
         }
     }

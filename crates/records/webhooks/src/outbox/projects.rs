@@ -144,6 +144,7 @@ impl Outbox {
         }
         // `clear` would keep the memory.
         delivery.body = bytes::Bytes::new();
+        delivery.callback = None;
         let status = DeliveryStatus {
             state: DeliveryState::Failed.into(),
             attempts: 0,

@@ -16,7 +16,7 @@ use tokio::time::sleep;
 
 use super::client::release;
 use super::placement::{Distance, residency_of_events};
-use crate::{HeldCopies, Lease, Webhooks};
+use crate::{CopyBatch, HeldCopies, Lease, StoreError, Webhooks};
 
 /// How often the leases are checked.
 const CHECK_INTERVAL: Duration = Duration::from_millis(200);
@@ -46,6 +46,17 @@ impl Replicas {
 
     pub(super) fn held(&self) -> MutexGuard<'_, HeldCopies> {
         lock(&self.held)
+    }
+
+    /// Stores a batch of an owner. If that was taken for lost, it delivers its events itself again.
+    pub(super) fn store(&self, lease: Lease, batch: CopyBatch) -> Result<(), StoreError> {
+        let has_records = !batch.records.is_empty();
+        let mut held = self.held();
+        held.store(lease, batch)?;
+        if has_records && let Some(copies) = held.copies_of(lease.owner) {
+            self.webhooks.give_back(lease.owner, copies);
+        }
+        Ok(())
     }
 
     /// Notes which node has this node's events at a distance; `None` if the last attempt to copy them has failed.

@@ -32,7 +32,6 @@ impl WebhookCopies for WebhookReplicationService {
             records: request.records,
         };
         upgrade(&self.0)?
-            .held()
             .store(lease, batch)
             .map_err(|error| match error {
                 StoreError::UnknownSeries => Status::failed_precondition(error.to_string()),
