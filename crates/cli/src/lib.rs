@@ -34,6 +34,7 @@ pub use commands::{
     save_recording,
 };
 pub use error::{CliError, Exit, FileError};
+pub use input::no_break_space::{NO_BREAK_SPACE, find_no_break_space};
 pub use input::references::expand_references;
 pub use output::table::record;
 pub use output::{Output, show};

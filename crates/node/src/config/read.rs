@@ -7,7 +7,7 @@ use std::fmt;
 use std::path::Path;
 
 use serde::Deserialize as _;
-use tandem_cli::expand_references;
+use tandem_cli::{NO_BREAK_SPACE, expand_references, find_no_break_space};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, ValueDeserializer};
 
@@ -37,6 +37,9 @@ pub(super) fn read(
     }
     // After a syntax error, parts of the file may be missing, and further mistakes could be false ones.
     if !errors.is_empty() {
+        if let Some(at) = find_no_break_space(source) {
+            mistakes.at(at..at, NO_BREAK_SPACE.to_owned());
+        }
         return None;
     }
     let mut reader = Reader { folder, mistakes };

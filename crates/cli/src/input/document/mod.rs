@@ -9,6 +9,7 @@ use std::path::Path;
 use serde_json::Value;
 use tandem_user_files::{read_text, read_text_file};
 
+use super::no_break_space::{NO_BREAK_SPACE, find_no_break_space};
 use super::pointer::snake;
 use super::schema;
 use crate::CliError;
@@ -43,7 +44,16 @@ impl Document {
     /// An unquoted value is a number only if it reads the same when it is written again, so `+4930` and `0123` keep
     /// all their characters.
     pub(crate) fn parse(name: &str, text: &str) -> Result<Vec<Self>, CliError> {
-        loader::load(name, text).map_err(|mistake| CliError::Mistakes(vec![mistake]))
+        loader::load(name, text).map_err(|mistake| {
+            let cause = find_no_break_space(text).map(|at| FileError {
+                file: name.to_owned(),
+                line: text[..at].matches('\n').count() + 1,
+                field: String::new(),
+                problem: NO_BREAK_SPACE.to_owned(),
+                remedy: String::new(),
+            });
+            CliError::Mistakes([mistake].into_iter().chain(cause).collect())
+        })
     }
 
     /// The line of the value at a JSON pointer, or else of its nearest parent.
