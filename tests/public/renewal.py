@@ -20,11 +20,12 @@ PAST_WINDOW = {"start": "2020-01-01T00:00:00Z", "end": "2020-01-02T00:00:00Z"}
 class Handler(http.server.BaseHTTPRequestHandler):
     def respond(self, status, body, **fields):
         self.server.user_agents.add(self.headers["User-Agent"])
+        content = json.dumps(body).encode() if body else b""
         self.send_response(status)
-        for name, value in {"Replay_Nonce": "AAAA", **fields}.items():
+        for name, value in {"Replay_Nonce": "AAAA", "Content_Length": len(content), **fields}.items():
             self.send_header(name.replace("_", "-"), value)
         self.end_headers()
-        self.wfile.write(json.dumps(body).encode() if body else b"")
+        self.wfile.write(content)
 
     def do_HEAD(self):
         self.respond(200, None)
