@@ -10,6 +10,7 @@ use tandem_call_store::{PostgresConfig, Scope, Search, Table};
 use tandem_test_kit::{PostgresServer, require};
 use tempfile::TempDir;
 
+use crate::records::call;
 use crate::support::Node;
 
 /// The first leaves the option out.
@@ -41,10 +42,19 @@ struct Setup {
 impl Setup {
     async fn start() -> Self {
         require("openssl");
+        let server = PostgresServer::start();
+        // A reader fails, and ends its connection, until a first record has created the tables.
+        let postgres = PostgresConfig::new(&server.url(), None).unwrap();
+        let node = Node::start(None)
+            .await
+            .restart_after(|config| config.postgres = Some(postgres))
+            .await;
+        node.end(&call(1));
+        assert_eq!(node.all().await, [1]);
         let setup = Self {
-            server: PostgresServer::start(),
+            server,
             dir: tempfile::tempdir().unwrap(),
-            node: Some(Node::start(None).await),
+            node: Some(node),
         };
         let _ = setup
             .server
@@ -125,10 +135,13 @@ impl Setup {
     async fn store(&mut self, url: &str) -> (Login, String) {
         let postgres = PostgresConfig::new(url, None).unwrap();
         let node = self.node.take().unwrap();
-        // The connections of the former store may still be listed.
-        let since = self.server.query("SELECT now()");
+        let mut since = String::new();
         let node = node
-            .restart_after(|config| config.postgres = Some(postgres))
+            .restart_after(|config| {
+                config.postgres = Some(postgres);
+                // The connections of the former store may still be listed.
+                since = self.server.query("SELECT now()");
+            })
             .await;
         let mut reader = node.store().reader(Scope::Shared).await;
         let search = Search::new(Table::Calls, &CallQuery::default(), None, 1);
@@ -138,8 +151,7 @@ impl Setup {
             "SELECT DISTINCT ssl FROM pg_stat_ssl JOIN pg_stat_activity USING (pid) \
              WHERE application_name = 'tandem' AND backend_start > '{since}'"
         ));
-        drop(reader);
-        self.node = Some(node.restart_after(|config| config.postgres = None).await);
+        self.node = Some(node);
         (login(&uses_tls), problems)
     }
 
