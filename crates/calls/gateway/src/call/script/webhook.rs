@@ -195,7 +195,7 @@ fn read(
         return Err(ReasonCode::VoiceUrlFailed);
     }
     let text = tandem_user_files::decode(response.body()).map_err(|error| {
-        step.fail(StepError::Invalid, error);
+        step.fail(StepError::Invalid, "this is not UTF-8: save it as UTF-8");
         step.line = error.line.try_into().ok();
         tracing::warn!(%call, ?url, %error, "the voice URL has sent invalid TwiML");
         ReasonCode::TwimlInvalid
