@@ -18,7 +18,13 @@ const changeRule = async (change) => {
   const rule = await storedRule();
   await api("Apply", {draft: {objects: [{dispatch_rule: {...rule, ...change(rule)}}]}});
 };
-const append = async (label, line) => field(label).fill(`${await field(label).inputValue()}\n${line}`);
+/** Unlike `fill`, which types line by line, this is one input, as from the clipboard. */
+const paste = (label, text) =>
+  field(label).evaluate((area, text) => {
+    area.value = text;
+    area.dispatchEvent(new Event("input", {bubbles: true}));
+  }, text);
+const append = async (label, lines) => paste(label, `${await field(label).inputValue()}\n${lines}`);
 const review = () => button("Review changes").click();
 
 async function saveReview() {
@@ -66,7 +72,7 @@ async function provision() {
 async function twoEditsOfOneRule() {
   await open(`${RULE}/edit`);
   await see("300 entries.");
-  await field("Called numbers").fill([...NUMBERS.toSpliced(7, 1), MINE].join("\n"));
+  await paste("Called numbers", [...NUMBERS.toSpliced(7, 1), MINE].join("\n"));
   await field("Only a target of other rules").check();
   await field("Only a target of other rules").uncheck();
   await changeRule(({numbers}) => ({numbers: [...numbers, THEIRS]}));

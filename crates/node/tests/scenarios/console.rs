@@ -100,10 +100,9 @@ fn key_is_created_changed_and_revoked() {
 #[ignore = "needs LiveKit's SDKs and Node.js"]
 fn forms_lose_no_edit_and_no_secret() {
     require_packages();
-    let cluster = Cluster::start();
-    // A follower, so that each save and its request key are forwarded.
-    let http = cluster.http(1);
-    Script::start_behind(http, http, cluster.path(), "console_forms.mjs", "").wait();
+    let data = tempfile::tempdir().expect("a folder");
+    let node = Node::start(data.path(), &[]);
+    Script::start_behind(node.http, node.http, data.path(), "console_forms.mjs", "").wait();
 }
 
 #[test]
