@@ -73,7 +73,7 @@ async function times() {
 }
 
 async function numbers() {
-  await api("CreateProject", {settings: {name: "Dentist", numbers: ["+442079460100..+442079460199"]}});
+  await api("CreateProject", {settings: {name: "Dentist", numbers: {values: ["+442079460100..+442079460199"]}}});
   for (const spelling of SPELLINGS) {
     await findCall({Number: "+1999"}, false);
     await findCall({Number: spelling}, true);
