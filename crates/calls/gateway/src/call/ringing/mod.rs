@@ -161,7 +161,8 @@ fn carry_out(starting: Option<CallProfile<'_>>, cx: &mut CallContext<'_>) {
     }
 }
 
-/// Rings one callee for a call. An earlier ring of the call stops.
+/// Rings one callee for a call. An earlier ring of the call stops. A call whose fallback is part of a loop goes on
+/// with a notice.
 fn start(
     call: CallProfile<'_>,
     callee: OutboundRequest,
@@ -169,8 +170,12 @@ fn start(
     cx: &mut CallContext<'_>,
 ) {
     let steps = vec![RingStep::All(vec![callee])];
-    cx.ringing.rings.start(call.slot, purpose, steps);
-    carry_out(Some(call), cx);
+    if !matches!(purpose, Purpose::WaitFallback) {
+        cx.ringing.rings.start(call.slot, purpose, steps);
+        carry_out(Some(call), cx);
+    } else if !start_unless_looping(call, steps, purpose, cx) {
+        cx.services.notice(call.id, ReasonCode::LoopDetected);
+    }
 }
 
 /// Rings callees that may lead straight back here. Returns `false` if the call is part of a loop.
@@ -201,18 +206,8 @@ fn parties(call: CallProfile<'_>) -> Parties {
 }
 
 /// Whether the fallback number of a waiting caller may be called without a ring, which the loop guard could hold back.
-pub(super) fn admit_fallback(call: CallProfile<'_>, cx: &mut CallContext<'_>) -> bool {
-    cx.ringing
-        .rings
-        .admit_fallback(call.slot, parties(call), cx.now)
-}
-
-/// Rings the fallback of a wait policy. The call goes on with a notice if it is part of a loop.
-fn start_wait_fallback(call: CallProfile<'_>, callee: OutboundRequest, cx: &mut CallContext<'_>) {
-    let steps = vec![RingStep::All(vec![callee])];
-    if !start_unless_looping(call, steps, Purpose::WaitFallback, cx) {
-        cx.services.notice(call.id, ReasonCode::LoopDetected);
-    }
+pub(super) fn admit_fallback(call: CallProfile<'_>, ringing: &mut Ringing, now: Instant) -> bool {
+    ringing.rings.admit_fallback(call.slot, parties(call), now)
 }
 
 /// Rings the callees of a call's rule. Returns the outcome if it is known at once.
@@ -268,7 +263,7 @@ pub(super) fn ring_wait_fallback(
         return false;
     };
     request.owner = call.profile().fallback_owner();
-    start_wait_fallback(call.profile(), request, cx);
+    start(call.profile(), request, Purpose::WaitFallback, cx);
     true
 }
 
@@ -286,7 +281,7 @@ pub(super) fn ring_fallback_number(
     request.participant.attributes.extend(attributes);
     request.participant.dialtone = None;
     request.ends_with_asker = true;
-    start_wait_fallback(call.profile(), request, cx);
+    start(call.profile(), request, Purpose::WaitFallback, cx);
 }
 
 /// Stops the phones of a wait policy's fallback, because the wait is over.

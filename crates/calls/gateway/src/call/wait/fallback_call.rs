@@ -60,7 +60,9 @@ pub(super) fn order(
     let Some(mut request) = request(call.profile(), number, trunk, cx.node()) else {
         return false;
     };
-    if cx.services.needs_placement(&request) || !ringing::admit_fallback(call.profile(), cx) {
+    if cx.services.needs_placement(&request)
+        || !ringing::admit_fallback(call.profile(), cx.ringing, cx.now)
+    {
         ringing::ring_fallback_number(call, request, cx);
         return true;
     }
