@@ -152,7 +152,8 @@ impl TryFrom<Vec<String>> for Callers {
                 Err(fault) => return Err(fault.to_string()),
             };
             CallerPattern::try_new(&text).map_err(|fault| fault.to_string())
-        }).map(Self)
+        })
+        .map(Self)
     }
 }
 

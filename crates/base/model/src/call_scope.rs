@@ -39,12 +39,13 @@ impl<'a> CallScope<'a> {
     #[must_use]
     pub fn from_trunk(spec: &'a InboundTrunkSpec) -> Option<Self> {
         let is_idle = spec.options.as_ref().is_some_and(|options| options.is_idle);
-        (!is_idle).then_some(Self {
-            trunks: &[],
-            callers: &spec.allowed_numbers,
-            called: &spec.numbers,
-        })
-        .filter(Self::has_calls)
+        (!is_idle)
+            .then_some(Self {
+                trunks: &[],
+                callers: &spec.allowed_numbers,
+                called: &spec.numbers,
+            })
+            .filter(Self::has_calls)
     }
 
     /// `None` for a rule that has lost its last number, caller or trunk, for one that is only a target, and for a rule of outbound calls.
@@ -54,12 +55,13 @@ impl<'a> CallScope<'a> {
             .options
             .as_ref()
             .is_none_or(|options| options.direction == RuleDirection::Inbound && !options.is_idle);
-        (is_active && !spec.is_target_only()).then_some(Self {
-            trunks: &spec.scope.trunk_ids,
-            callers: &spec.scope.inbound_numbers,
-            called: &spec.scope.numbers,
-        })
-        .filter(Self::has_calls)
+        (is_active && !spec.is_target_only())
+            .then_some(Self {
+                trunks: &spec.scope.trunk_ids,
+                callers: &spec.scope.inbound_numbers,
+                called: &spec.scope.numbers,
+            })
+            .filter(Self::has_calls)
     }
 
     fn has_calls(&self) -> bool {
@@ -137,7 +139,10 @@ fn keys(list: &[PhoneNumber]) -> Vec<Option<Cow<'_, str>>> {
 }
 
 /// The keys of `list` that `other` lacks.
-fn missing_keys<'a>(list: &'a [PhoneNumber], other: &'a [PhoneNumber]) -> Vec<Option<Cow<'a, str>>> {
+fn missing_keys<'a>(
+    list: &'a [PhoneNumber],
+    other: &'a [PhoneNumber],
+) -> Vec<Option<Cow<'a, str>>> {
     if list.is_empty() != other.is_empty() {
         return keys(list);
     }

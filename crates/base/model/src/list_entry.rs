@@ -36,7 +36,10 @@ const KEYPAD_WORDS: [&str; 5] = [
 #[must_use]
 pub fn is_anonymous(caller: &str) -> bool {
     let caller = caller.trim();
-    caller.is_empty() || WITHHELD_WORDS.iter().any(|word| caller.eq_ignore_ascii_case(word))
+    caller.is_empty()
+        || WITHHELD_WORDS
+            .iter()
+            .any(|word| caller.eq_ignore_ascii_case(word))
 }
 
 /// Whether many callers share this text in place of their numbers.

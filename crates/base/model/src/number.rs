@@ -51,16 +51,24 @@ pub enum InvalidNumber {
     #[error("it stands for a missing value: write the number, or leave it out")]
     Placeholder,
     /// A form such as `4.93023E+11`.
-    #[error("it is in scientific notation, so digits are lost: format the column as text, and enter the number again")]
+    #[error(
+        "it is in scientific notation, so digits are lost: format the column as text, and enter the number again"
+    )]
     Scientific,
     /// A form such as `493023125123.0`.
-    #[error("it has a decimal fraction, as a spreadsheet writes it: format the column as text, and write the number with + and its country code")]
+    #[error(
+        "it has a decimal fraction, as a spreadsheet writes it: format the column as text, and write the number with + and its country code"
+    )]
     Decimal,
     /// The result of a formula such as `+1-415-555-0100`.
-    #[error("it is negative, as when a spreadsheet has subtracted its parts: format the column as text, and enter the number again")]
+    #[error(
+        "it is negative, as when a spreadsheet has subtracted its parts: format the column as text, and enter the number again"
+    )]
     Negative,
     /// Several numbers in one text.
-    #[error("it has more than one number, or an unknown part behind a ; or /: write each number in full, as an entry of its own")]
+    #[error(
+        "it has more than one number, or an unknown part behind a ; or /: write each number in full, as an entry of its own"
+    )]
     Several,
     /// The number has this many digits.
     #[error("it has {0} digits, so two numbers may have run together: separate them by a comma")]
@@ -69,7 +77,9 @@ pub enum InvalidNumber {
     #[error("it has an extension, which a call cannot dial with the number: remove it")]
     Extension,
     /// A form such as `+49 030 123456`.
-    #[error("it has a 0 behind its country code, which is only dialled within the country: remove the 0")]
+    #[error(
+        "it has a 0 behind its country code, which is only dialled within the country: remove the 0"
+    )]
     NationalPrefix,
     /// A malformed range.
     #[error(transparent)]

@@ -80,7 +80,10 @@ impl DispatchRuleSpec {
     /// Whether the rule rejects the callers that it lists. Such a blocklist comes before every rule with a PIN.
     #[must_use]
     pub fn rejects_listed_callers(&self) -> bool {
-        let has_patterns = self.options.as_ref().is_some_and(|options| !options.allowed_callers.is_empty());
+        let has_patterns = self
+            .options
+            .as_ref()
+            .is_some_and(|options| !options.allowed_callers.is_empty());
         let routing = self.attributes.routing_policy();
         (has_patterns || !self.scope.inbound_numbers.is_empty())
             && self.pin.is_none()

@@ -16,7 +16,18 @@ const LOCAL_DIGITS: usize = 7;
 const AREA_DIGITS: usize = 8;
 /// Spreadsheets and programs write these for a missing value.
 const PLACEHOLDERS: [&str; 12] = [
-    "n/a", "n.a", "n.a.", "k.a.", "nan", "nil", "null", "none", "any", "tbd", "undefined", "(blank)",
+    "n/a",
+    "n.a",
+    "n.a.",
+    "k.a.",
+    "nan",
+    "nil",
+    "null",
+    "none",
+    "any",
+    "tbd",
+    "undefined",
+    "(blank)",
 ];
 /// The parameters of a number that have no value (RFC 4694, RFC 4759).
 const FLAGS: [&str; 2] = ["npdi", "enumdi"];
@@ -45,7 +56,8 @@ impl PhoneNumber {
         }
         let number = Self::new(&without_trunk_zero(written));
         check_length(&number, written)?;
-        if number.as_str() != written && has_national_prefix(&international(number.as_str(), "00")) {
+        if number.as_str() != written && has_national_prefix(&international(number.as_str(), "00"))
+        {
             return Err(InvalidNumber::NationalPrefix);
         }
         Ok(number)
@@ -163,7 +175,12 @@ fn check_is_one(text: &str) -> Result<(), InvalidNumber> {
         Some((name, value)) => {
             name.starts_with(char::is_alphabetic) && !value.contains(char::is_whitespace)
         }
-        None => parameter.is_empty() || FLAGS.iter().any(|flag| parameter.eq_ignore_ascii_case(flag)),
+        None => {
+            parameter.is_empty()
+                || FLAGS
+                    .iter()
+                    .any(|flag| parameter.eq_ignore_ascii_case(flag))
+        }
     };
     let is_one = user.split(';').skip(1).all(is_parameter)
         && !text.contains(',')
@@ -204,7 +221,11 @@ fn without_trunk_zero(written: &str) -> String {
 fn check_length(number: &PhoneNumber, written: &str) -> Result<(), InvalidNumber> {
     let count = |text: &str| {
         let digits = digits(text);
-        digits.strip_prefix("00").or(digits.strip_prefix("011")).unwrap_or(&digits).len()
+        digits
+            .strip_prefix("00")
+            .or(digits.strip_prefix("011"))
+            .unwrap_or(&digits)
+            .len()
     };
     let groups: Vec<_> = written.split_whitespace().map(count).collect();
     let total = count(number.as_str());
@@ -238,7 +259,10 @@ mod tests {
     fn ordinary_spellings() {
         for (text, expected) in [
             ("'+49 30 23125123", "+493023125123"),
-            ("\u{202a}+49\u{a0}(0)30 / 231-25.123\u{202c}\r", "+493023125123"),
+            (
+                "\u{202a}+49\u{a0}(0)30 / 231-25.123\u{202c}\r",
+                "+493023125123",
+            ),
             ("+49.3023125123", "+493023125123"),
             ("0049 (0)30 23125123", "00493023125123"),
             ("(0)30 23125123", "03023125123"),
@@ -247,7 +271,10 @@ mod tests {
             ("415.555.0000", "4155550000"),
             ("555.0000", "5550000"),
             ("tel:+1-415-555-0100;npdi;rn=+14155550000", "+14155550100"),
-            ("<sip:%2B14155550100@example.com;user=phone;lr>", "+14155550100"),
+            (
+                "<sip:%2B14155550100@example.com;user=phone;lr>",
+                "+14155550100",
+            ),
             ("+1 (900) *", "+1900*"),
             ("030 100 .. 030 199", "+030100..+030199"),
         ] {
@@ -258,8 +285,20 @@ mod tests {
     #[test]
     fn users_and_codes_are_unchanged() {
         for text in [
-            "alice", "1000-desk", "O'Neill", "123e456", "a;x=1", "a..b", "101", "*31#", "192.0.2.7", "1-800-FLOWERS",
-            "12345678*14155550100", "9990114155550100", "+4930100..+4930199", "none",
+            "alice",
+            "1000-desk",
+            "O'Neill",
+            "123e456",
+            "a;x=1",
+            "a..b",
+            "101",
+            "*31#",
+            "192.0.2.7",
+            "1-800-FLOWERS",
+            "12345678*14155550100",
+            "9990114155550100",
+            "+4930100..+4930199",
+            "none",
         ] {
             assert_eq!(entry(text).as_deref(), Ok(text));
         }

@@ -73,7 +73,13 @@ impl Candidate {
 
     /// Whether this candidate, which a wider entry has matched, still comes before that of a `narrower` one.
     pub(crate) fn beats(&self, narrower: &Self) -> bool {
-        let key = |one: &Self| (one.numbers.shape(), one.pin.is_none(), one.rule.spec.priority());
+        let key = |one: &Self| {
+            (
+                one.numbers.shape(),
+                one.pin.is_none(),
+                one.rule.spec.priority(),
+            )
+        };
         key(self) != key(narrower) && self.order(narrower).is_lt()
     }
 }

@@ -233,20 +233,30 @@ impl<'a> NumberDirectory<'a> {
     fn candidates(&self, trunk: &str, number: &str) -> Vec<&'a DispatchRule> {
         let mut blocks = Vec::from_iter(self.index.numbers.blocks_with(number));
         blocks.sort_by_cached_key(|block| {
-            Reverse(NumberBlock::of(&PhoneNumber::new(block)).and_then(|block| block.form_with(number)))
+            Reverse(
+                NumberBlock::of(&PhoneNumber::new(block)).and_then(|block| block.form_with(number)),
+            )
         });
         let mut rules = Vec::new();
         for (width, entry) in [number].into_iter().chain(blocks).enumerate() {
             let listing = self.listing(trunk, entry).chain(self.listing("", entry));
             rules.extend(listing.map(|rule| (width, rule)));
         }
-        let general = self.listing(trunk, ANY_NUMBER).chain(self.listing("", ANY_NUMBER));
+        let general = self
+            .listing(trunk, ANY_NUMBER)
+            .chain(self.listing("", ANY_NUMBER));
         rules.extend(general.map(|rule| (0, rule)));
         rules.sort_by(|(width, one), (other_width, other)| {
-            (standing(one), width).cmp(&(standing(other), other_width)).then_with(|| precedence(one, other))
+            (standing(one), width)
+                .cmp(&(standing(other), other_width))
+                .then_with(|| precedence(one, other))
         });
         let mut seen = BTreeSet::new();
-        rules.into_iter().map(|(_, rule)| rule).filter(|rule| seen.insert(&rule.id)).collect()
+        rules
+            .into_iter()
+            .map(|(_, rule)| rule)
+            .filter(|rule| seen.insert(&rule.id))
+            .collect()
     }
 
     /// The rules that list exactly this trunk and this number.

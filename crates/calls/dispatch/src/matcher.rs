@@ -233,7 +233,11 @@ impl Matcher {
                 (Verdict::Refuse(Refusal::NoTrunk), None)
             }
             Ok(trunk) => {
-                let rule = self.find_rule(trunk, &self.rule_query(call, &numbers.called, caller, attempt.pin), recorder);
+                let rule = self.find_rule(
+                    trunk,
+                    &self.rule_query(call, &numbers.called, caller, attempt.pin),
+                    recorder,
+                );
                 let verdict = self.verdict(rule, trunk.is_some(), attempt.pin);
                 (self.or_direct_inward(verdict, &numbers.called), trunk)
             }
@@ -250,7 +254,9 @@ impl Matcher {
         numbers: &'n NormalizedNumbers<'_>,
         source: IpAddr,
     ) -> (Numbers, Caller<'n>) {
-        let call = self.hasher.numbers(Some(&numbers.caller), Some(&numbers.called));
+        let call = self
+            .hasher
+            .numbers(Some(&numbers.caller), Some(&numbers.called));
         (call, Caller::new(numbers, source))
     }
 
@@ -267,7 +273,12 @@ impl Matcher {
 
     /// The keys under which the trunks of a call are indexed: those that name the called number, then those with a block
     /// that has it, the narrowest first, then those for any number. In each group, those that name the caller come first.
-    fn trunk_keys(&self, call: Numbers, called: &str, callers: &[Numbers]) -> impl Iterator<Item = Key> {
+    fn trunk_keys(
+        &self,
+        call: Numbers,
+        called: &str,
+        callers: &[Numbers],
+    ) -> impl Iterator<Item = Key> {
         let shapes = self.trunk_shapes;
         let keys = move |numbers: Numbers, names_called: bool| {
             shapes
@@ -276,7 +287,11 @@ impl Matcher {
                 .flat_map(move |shape| {
                     let callers = if shape.names_caller() { callers } else { &[] };
                     std::iter::once(numbers)
-                        .chain(callers.iter().map(move |other| numbers.with_caller_of(*other)))
+                        .chain(
+                            callers
+                                .iter()
+                                .map(move |other| numbers.with_caller_of(*other)),
+                        )
                         .map(move |numbers| numbers.key(shape))
                 })
         };
@@ -458,8 +473,10 @@ impl Matcher {
         for part in &changed {
             self.refresh_entries(part);
         }
-        let [old, new] = [old.as_ref(), rule]
-            .map(|rule| rule.and_then(|rule| CallScope::from_rule(&rule.spec)).unwrap_or_default());
+        let [old, new] = [old.as_ref(), rule].map(|rule| {
+            rule.and_then(|rule| CallScope::from_rule(&rule.spec))
+                .unwrap_or_default()
+        });
         self.rule_stem_forms.replace(old.called, new.called);
         self.caller_stem_forms.replace(old.callers, new.callers);
     }

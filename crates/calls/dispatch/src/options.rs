@@ -3,7 +3,9 @@
 use std::net::IpAddr;
 
 use tandem_model::list_entry::{WITHHELD, is_withheld};
-use tandem_model::{AllowedAddress, CallScope, CallerPattern, DispatchRule, PhoneNumber, RuleOptions};
+use tandem_model::{
+    AllowedAddress, CallScope, CallerPattern, DispatchRule, PhoneNumber, RuleOptions,
+};
 
 use crate::Outcome;
 use crate::formats::NormalizedNumbers;
@@ -29,18 +31,20 @@ impl<'a> Caller<'a> {
 
     /// The other texts under which lists have this caller. Nearly all callers have none.
     pub(crate) fn aliases(self) -> impl Iterator<Item = String> + use<> {
-        let international = self.number.strip_prefix("+00").map(|digits| format!("+{digits}"));
+        let international = self
+            .number
+            .strip_prefix("+00")
+            .map(|digits| format!("+{digits}"));
         let withheld = (self.is_withheld && self.number != WITHHELD).then(|| WITHHELD.to_owned());
         international.into_iter().chain(withheld)
     }
 
     /// Whether a list of callers admits this one. The index gives the same result without reading the list.
     pub(crate) fn passes(self, entries: &[PhoneNumber]) -> bool {
-        entries.is_empty() || self.is_any(|text| entries.iter().any(|entry| entry.covers(text)))
-    }
-
-    fn is_any(self, is_listed: impl Fn(&str) -> bool) -> bool {
-        is_listed(self.number) || self.aliases().any(|alias| is_listed(&alias))
+        let is_listed = |text: &str| entries.iter().any(|entry| entry.covers(text));
+        entries.is_empty()
+            || is_listed(self.number)
+            || self.aliases().any(|alias| is_listed(&alias))
     }
 }
 
@@ -54,7 +58,13 @@ pub(crate) fn rejection(
     if !sources.is_empty() && !sources.iter().any(takes_source) {
         return Some(Outcome::SourceNotAllowed);
     }
-    let takes = |pattern: &CallerPattern| caller.is_any(|text| pattern.takes(text));
+    // A pattern for names, such as `an*`, must not admit every withheld caller.
+    let takes = |pattern: &CallerPattern| {
+        pattern.takes(caller.number)
+            || caller
+                .aliases()
+                .any(|alias| (alias != WITHHELD || !pattern.is_wild()) && pattern.takes(&alias))
+    };
     (!callers.is_empty() && !callers.iter().any(takes)).then_some(Outcome::CallerNotAllowed)
 }
 

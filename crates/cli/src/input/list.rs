@@ -27,7 +27,10 @@ impl<T: From<String>> FromStr for List<T> {
 impl<T: From<String>> List<T> {
     /// For a list that matches everything while it is empty. The node reads the entries `any` and `none`.
     pub(crate) fn parse_filter(value: &str) -> Result<Self, String> {
-        Self::parse_or(value, "write any to match everything, or none to match nothing")
+        Self::parse_or(
+            value,
+            "write any to match everything, or none to match nothing",
+        )
     }
 
     /// For a list that grants only its entries. `none` is the list without any.

@@ -49,8 +49,14 @@ fn references(fields: &mut Fields) -> Vec<(&'static Named, &mut String)> {
     let mut found = Vec::new();
     for (key, value) in fields {
         if let Some(named) = referent(key) {
-            let is_name = |text: &&mut String| key != "trunk_ids" || ![ANY, NONE].contains(&text.as_str());
-            found.extend(texts(value).into_iter().filter(is_name).map(|text| (named, text)));
+            let is_name =
+                |text: &&mut String| key != "trunk_ids" || ![ANY, NONE].contains(&text.as_str());
+            found.extend(
+                texts(value)
+                    .into_iter()
+                    .filter(is_name)
+                    .map(|text| (named, text)),
+            );
         } else if ["attributes", "participant_attributes"].contains(&key.as_str()) {
             found.extend(
                 value

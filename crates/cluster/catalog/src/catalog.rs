@@ -188,7 +188,8 @@ impl ProjectCatalog {
     /// Trunks of both directions and route sets share one space of ids.
     pub(crate) fn is_free_trunk_id(&self, id: &TrunkId) -> bool {
         ![NONE, ANY].contains(&id.as_str())
-            && !self.inbound_trunks.contains_key(id) && !self.is_outbound_target(id)
+            && !self.inbound_trunks.contains_key(id)
+            && !self.is_outbound_target(id)
     }
 
     /// Whether any object but a country route has this id.

@@ -27,7 +27,7 @@ use tandem_model::{EventId, Revision, Timestamp, TrunkId};
 use crate::joining::JoinEvent;
 use crate::route_graph::check_deletions;
 use crate::trust::{TrustEvent, TrustState};
-use crate::validate::{check_entries, check_attributes, check_rename};
+use crate::validate::{check_attributes, check_entries, check_rename};
 use crate::{
     Actor, ClusterCatalog, Command, Draft, Envelope, Event, Object, ProjectCatalog, Refusal,
     Transaction, plan, rule_graph,

@@ -72,7 +72,10 @@ fn normalized_trunk(object: &mut Object) -> Option<Event> {
         Object::InboundTrunk(trunk) => normalize_trunk(&mut Arc::make_mut(trunk).spec),
         Object::OutboundTrunk(trunk) => {
             let spec = &mut Arc::make_mut(trunk).spec;
-            replace_prefix(&mut spec.numbers, international_prefix(spec.options.as_deref()));
+            replace_prefix(
+                &mut spec.numbers,
+                international_prefix(spec.options.as_deref()),
+            );
         }
         Object::DispatchRule(_)
         | Object::RouteSet(_)

@@ -94,7 +94,10 @@ pub use reseal::{Resealer, Resealing};
 pub use revocations::{TokenRevocation, TokenRevocations, TokensRevoked};
 pub use rollback::Rollback;
 pub use stored_lists::has_new_list_entries;
-pub use validate::{number_warnings, reservation_warning, attribute_warnings, check_call, check_has_codec, check_inline_trunk};
+pub use validate::{
+    attribute_warnings, check_call, check_has_codec, check_inline_trunk, number_warnings,
+    reservation_warning,
+};
 pub use vault::{
     RESEALED_TOGETHER, Rotation, Rotations, SecretId, SecretKind, VaultCommand, VaultEvent,
 };

@@ -17,8 +17,8 @@ use crate::object::stamps;
 use crate::route_graph::{RouteGraph, check_deletions};
 use crate::rule_graph::{self, TargetRefusal};
 use crate::rule_work::object_work;
-use crate::validate::{check_entries, 
-    check_account, check_attributes, check_auth, check_dial_through, check_inbound,
+use crate::validate::{
+    check_account, check_attributes, check_auth, check_dial_through, check_entries, check_inbound,
     check_new_route_set, check_new_webhook, check_outbound, check_rename, check_route, check_rule,
     check_rule_claims, check_rule_headers, check_trunk_claims, check_url_tokens,
 };

@@ -5,8 +5,8 @@
 
 use tandem_model::list_entry::{WITHHELD, is_anonymous};
 use tandem_model::{
-    AllowedAddress, AllowedDestinations, DispatchRuleSpec, InboundTrunk, InboundTrunkSpec, NumberBlock, PhoneNumber, ReceivedFormat,
-    RuleDirection, TrunkOptionsUpdate, missing_numbers,
+    AllowedAddress, AllowedDestinations, DispatchRuleSpec, InboundTrunk, InboundTrunkSpec,
+    NumberBlock, PhoneNumber, ReceivedFormat, RuleDirection, TrunkOptionsUpdate, missing_numbers,
 };
 
 use crate::list_change::{change_filter, drop_needless_none};
@@ -72,7 +72,11 @@ fn take_idleness(numbers: &mut Vec<PhoneNumber>) -> Option<bool> {
 
 /// Writes the called numbers of a rule in E.164. A rule for all trunks also takes the calls of phones, whose outside numbers
 /// are compared as they were dialled, so there only the numbers of trunks change.
-pub(crate) fn rewrite_called(catalog: &ProjectCatalog, spec: &DispatchRuleSpec, entries: &mut [PhoneNumber]) {
+pub(crate) fn rewrite_called(
+    catalog: &ProjectCatalog,
+    spec: &DispatchRuleSpec,
+    entries: &mut [PhoneNumber],
+) {
     let format = rule_format(catalog, spec);
     if !spec.scope.trunk_ids.is_empty() {
         return format.rewrite(entries);
@@ -86,7 +90,10 @@ pub(crate) fn rewrite_called(catalog: &ProjectCatalog, spec: &DispatchRuleSpec, 
             let listed = &trunk.spec.numbers;
             listed.is_empty()
                 || catalog.may_list_number(&trunk.id, &number)
-                || listed.iter().take(MAX_SCANNED_NUMBERS).any(|one| one.covers(number.as_str()))
+                || listed
+                    .iter()
+                    .take(MAX_SCANNED_NUMBERS)
+                    .any(|one| one.covers(number.as_str()))
         };
         if NumberBlock::of(&number).is_some() || trunks.iter().any(accepts) {
             *entry = number;
@@ -105,7 +112,10 @@ pub(crate) fn rewrite_callers(format: ReceivedFormat<'_>, callers: &mut [PhoneNu
         let text = caller.as_str();
         if !text.is_empty() && is_anonymous(text) {
             *caller = PhoneNumber::new(WITHHELD);
-        } else if let Some(rewritten) = abroad.entry_in_e164(caller).filter(|one| !one.is_extension()) {
+        } else if let Some(rewritten) = abroad
+            .entry_in_e164(caller)
+            .filter(|one| !one.is_extension())
+        {
             *caller = rewritten;
         }
     }
@@ -127,9 +137,16 @@ pub(crate) fn change_numbers(
 }
 
 /// The inbound trunks whose calls a rule may take.
-pub(crate) fn rule_trunks<'a>(catalog: &'a ProjectCatalog, spec: &DispatchRuleSpec) -> Vec<&'a InboundTrunk> {
+pub(crate) fn rule_trunks<'a>(
+    catalog: &'a ProjectCatalog,
+    spec: &DispatchRuleSpec,
+) -> Vec<&'a InboundTrunk> {
     let ids = &spec.scope.trunk_ids;
-    if spec.options.as_ref().is_some_and(|options| options.direction == RuleDirection::Outbound) {
+    if spec
+        .options
+        .as_ref()
+        .is_some_and(|options| options.direction == RuleDirection::Outbound)
+    {
         return Vec::new();
     }
     if ids.is_empty() {
@@ -140,17 +157,28 @@ pub(crate) fn rule_trunks<'a>(catalog: &'a ProjectCatalog, spec: &DispatchRuleSp
             .map(AsRef::as_ref)
             .collect();
     }
-    ids.iter().filter_map(|id| catalog.inbound_trunk(id)).map(AsRef::as_ref).collect()
+    ids.iter()
+        .filter_map(|id| catalog.inbound_trunk(id))
+        .map(AsRef::as_ref)
+        .collect()
 }
 
 /// The international prefix and the country, as far as all trunks of a rule have the same.
-pub(crate) fn rule_format<'a>(catalog: &'a ProjectCatalog, spec: &DispatchRuleSpec) -> ReceivedFormat<'a> {
+pub(crate) fn rule_format<'a>(
+    catalog: &'a ProjectCatalog,
+    spec: &DispatchRuleSpec,
+) -> ReceivedFormat<'a> {
     let mut countries = rule_trunks(catalog, spec)
         .into_iter()
         .map(|trunk| ReceivedFormat::of(trunk.spec.options.as_deref()).country);
     let first = countries.next().flatten();
     ReceivedFormat {
-        international_prefix: shared_prefix(spec.scope.trunk_ids.iter().map(|id| catalog.trunk_prefix(id))),
+        international_prefix: shared_prefix(
+            spec.scope
+                .trunk_ids
+                .iter()
+                .map(|id| catalog.trunk_prefix(id)),
+        ),
         country: first.filter(|_| countries.all(|country| country == first)),
     }
 }
@@ -166,14 +194,27 @@ pub fn has_new_list_entries(before: &ClusterCatalog, envelope: &Envelope) -> boo
             (envelope.actor.project, event)
         };
         if let Event::ApiKey(change) = event {
-            return change.key().spec.limits.usage.destinations.has_none_or_range();
+            return change
+                .key()
+                .spec
+                .limits
+                .usage
+                .destinations
+                .has_none_or_range();
         }
         event.object().is_some_and(|object| {
-            let stored = before.of_project(project).and_then(|own| own.object(&object.id()));
-            let former = stored.as_ref().map(lists_without_blocks).unwrap_or_default();
+            let stored = before
+                .of_project(project)
+                .and_then(|own| own.object(&object.id()));
+            let former = stored
+                .as_ref()
+                .map(lists_without_blocks)
+                .unwrap_or_default();
             is_unreadable(&object)
                 || std::iter::zip(lists_without_blocks(&object), former).any(|(list, former)| {
-                    missing_numbers(list, former).into_iter().any(|entry| NumberBlock::of(entry).is_some())
+                    missing_numbers(list, former)
+                        .into_iter()
+                        .any(|entry| NumberBlock::of(entry).is_some())
                 })
         })
     })
@@ -184,7 +225,11 @@ fn lists_without_blocks(object: &Object) -> [&[PhoneNumber]; 2] {
     match object {
         Object::InboundTrunk(trunk) => [&trunk.spec.allowed_numbers, &[]],
         Object::DispatchRule(rule) => [&rule.spec.scope.inbound_numbers, &rule.spec.scope.numbers],
-        Object::OutboundTrunk(_) | Object::RouteSet(_) | Object::CountryRoute(_) | Object::Webhook(_) | Object::Account(_) => [&[], &[]],
+        Object::OutboundTrunk(_)
+        | Object::RouteSet(_)
+        | Object::CountryRoute(_)
+        | Object::Webhook(_)
+        | Object::Account(_) => [&[], &[]],
     }
 }
 
@@ -192,19 +237,33 @@ fn is_unreadable(object: &Object) -> bool {
     let (addresses, destinations) = match object {
         Object::InboundTrunk(trunk) => (
             &trunk.spec.allowed_addresses[..],
-            trunk.spec.options.as_ref().map(|options| &options.limits.destinations),
+            trunk
+                .spec
+                .options
+                .as_ref()
+                .map(|options| &options.limits.destinations),
         ),
         Object::OutboundTrunk(trunk) => (
             &[][..],
-            trunk.spec.options.as_ref().map(|options| &options.limits.destinations),
+            trunk
+                .spec
+                .options
+                .as_ref()
+                .map(|options| &options.limits.destinations),
         ),
         Object::DispatchRule(rule) => (
-            rule.spec.options.as_ref().map_or(&[][..], |options| &options.allowed_addresses),
+            rule.spec
+                .options
+                .as_ref()
+                .map_or(&[][..], |options| &options.allowed_addresses),
             None,
         ),
         Object::Account(account) => {
             let options = account.spec.options();
-            (&options.allowed_addresses[..], Some(&options.allowed_destinations))
+            (
+                &options.allowed_addresses[..],
+                Some(&options.allowed_destinations),
+            )
         }
         Object::RouteSet(_) | Object::CountryRoute(_) | Object::Webhook(_) => return false,
     };

@@ -1,7 +1,7 @@
 // A *filter* is a list that matches everything while it is empty. Emptying one in a form must not widen it, so it then gets the
 // entry "none", and only the entry "any" clears it. See the model's `list_entry.rs`.
 import type {CatalogObject} from "../api/messages";
-import {NONE, markEmptied, readFilter} from "../forms/input";
+import {ANY, NONE, markEmptied, readFilter} from "../forms/input";
 import {isTargetOnly} from "../rules/exits";
 import {valueOf, withValue, type Kind} from "./kinds";
 import type {Setting} from "./setting";
@@ -38,9 +38,10 @@ export const withEmptied = (kind: Kind, object: CatalogObject, base: CatalogObje
 
 /** The object as the node takes it. */
 export function withFilters(kind: Kind, edited: CatalogObject) {
-  // An account without destinations gets its own country, so there the node reads the word.
-  const object = mapFilters(kind, edited, (entries, {name}) =>
-    edited.account && name === "allowed_destinations" ? entries : readFilter(entries),
-  );
+  // The node gets the word "any" too, because it rejects a list that has merely become empty.
+  const object = mapFilters(kind, edited, (entries) => {
+    const listed = readFilter(entries);
+    return listed.length === 0 && entries.length > 0 ? [ANY] : listed;
+  });
   return String(object[kind.name].numbers) === NONE ? withNumbers(kind, object, [], true) : object;
 }

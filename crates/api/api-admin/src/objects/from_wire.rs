@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use tandem_api_base::ApiError;
 use tandem_api_base::messages::from_wire::Reader;
-use tandem_api_base::messages::from_wire::lists::{check_destinations, check_not_emptied, check_rule_lists, check_trunk_lists, clean_patterns, clean_prefixes, clear_any};
+use tandem_api_base::messages::from_wire::lists::{
+    check_destinations, check_not_emptied, check_rule_lists, check_trunk_lists, clean_patterns,
+    clean_prefixes, clear_any,
+};
 use tandem_api_base::messages::webhook::webhook_spec;
 use tandem_catalog::{Object, ObjectId};
 use tandem_control_plane::Vault;
@@ -53,7 +56,11 @@ pub(super) fn object(
                 let mut patterns = &[][..];
                 if let Some(Object::InboundTrunk(stored)) = stored {
                     check_trunk_lists(&trunk, &stored.spec, options.idle)?;
-                    patterns = stored.spec.options.as_ref().map_or(patterns, |former| &former.allowed_callers);
+                    patterns = stored
+                        .spec
+                        .options
+                        .as_ref()
+                        .map_or(patterns, |former| &former.allowed_callers);
                 }
                 clean_patterns(&mut options.allowed_callers, patterns)?;
                 let mut spec = reader.inbound_trunk(trunk)?;
@@ -82,7 +89,11 @@ pub(super) fn object(
                 if let Some(Object::DispatchRule(stored)) = stored {
                     check_rule_lists(&rule, &stored.spec, options.idle)?;
                     if let Some(former) = &stored.spec.options {
-                        check_not_emptied("options.allowed_addresses", &options.allowed_addresses, &former.allowed_addresses)?;
+                        check_not_emptied(
+                            "options.allowed_addresses",
+                            &options.allowed_addresses,
+                            &former.allowed_addresses,
+                        )?;
                         patterns = &former.allowed_callers;
                     }
                 }

@@ -22,8 +22,7 @@ pub(super) fn choices(
     if to.is_empty() {
         return Err(wrong("to", "it is empty: write the called number"));
     }
-    let number = PhoneNumber::read(to)
-        .map_err(|error| wrong("to", &error.to_string()))?;
+    let number = PhoneNumber::read(to).map_err(|error| wrong("to", &error.to_string()))?;
     let mut walk = Walk {
         catalog,
         number: called_number(catalog, set, &number),

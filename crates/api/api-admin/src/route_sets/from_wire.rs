@@ -14,7 +14,8 @@ pub(super) fn requested(
     message: Option<wire::RouteSet>,
     own_id: &str,
 ) -> Result<RouteSetSpec, ApiError> {
-    let mut message = message.ok_or_else(|| wrong(field, "it is missing: send a set with routes"))?;
+    let mut message =
+        message.ok_or_else(|| wrong(field, "it is missing: send a set with routes"))?;
     if !message.id.is_empty() && message.id != own_id {
         let text = format!("{:?} cannot be chosen here: leave the id out", message.id);
         return Err(wrong(&child(field, "id"), &text));

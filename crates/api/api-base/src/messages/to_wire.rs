@@ -54,7 +54,12 @@ impl Writer<'_> {
     /// An inbound trunk for LiveKit's service, whose responses have no message for the options.
     pub fn inbound_trunk_with_idle(&self, trunk: &InboundTrunk) -> wire::SipInboundTrunkInfo {
         let mut info = self.inbound_trunk(trunk);
-        if trunk.spec.options.as_ref().is_some_and(|options| options.is_idle) {
+        if trunk
+            .spec
+            .options
+            .as_ref()
+            .is_some_and(|options| options.is_idle)
+        {
             info.numbers = vec![NONE.to_owned()];
         }
         info
@@ -100,7 +105,12 @@ impl Writer<'_> {
     pub fn rule_with_priority(&self, rule: &DispatchRule) -> wire::SipDispatchRuleInfo {
         let mut info = self.dispatch_rule(rule);
         info.priority = Some(u32::from(rule.spec.priority())).filter(|priority| *priority > 0);
-        if rule.spec.options.as_ref().is_some_and(|options| options.is_idle) {
+        if rule
+            .spec
+            .options
+            .as_ref()
+            .is_some_and(|options| options.is_idle)
+        {
             info.numbers = vec![NONE.to_owned()];
         }
         info

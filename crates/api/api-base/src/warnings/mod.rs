@@ -22,7 +22,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 
 use tandem_catalog::{
-    ClusterCatalog, Event, Object, ProjectCatalog, ProjectEvent, attribute_warnings, number_warnings, reservation_warning,
+    ClusterCatalog, Event, Object, ProjectCatalog, ProjectEvent, attribute_warnings,
+    number_warnings, reservation_warning,
 };
 use tandem_http_client::Networks;
 use tandem_membership::nodes::Nodes;

@@ -101,7 +101,8 @@ impl Suspects {
         match (&change.before, &change.after) {
             (Some(Object::InboundTrunk(former)), Some(Object::InboundTrunk(current)))
                 if former.residency() == current.residency()
-                    && ReceivedFormat::of(former.spec.options.as_deref()) == ReceivedFormat::of(current.spec.options.as_deref()) =>
+                    && ReceivedFormat::of(former.spec.options.as_deref())
+                        == ReceivedFormat::of(current.spec.options.as_deref()) =>
             {
                 self.dependents_of_numbers(former, current, catalog)
             }

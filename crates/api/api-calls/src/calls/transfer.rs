@@ -13,7 +13,7 @@ use tandem_api_base::rooms::participant_of;
 use tandem_api_base::{ApiError, Code, Outcome};
 use tandem_catalog::check_call;
 use tandem_dispatch::placement::Unplaced;
-use tandem_model::{InvalidNumber, ACCOUNTS_TRUNK, IdSuffix, PhoneNumber};
+use tandem_model::{ACCOUNTS_TRUNK, IdSuffix, InvalidNumber, PhoneNumber};
 use tandem_outbound::{TransferError, TransferRequest, Transferred};
 use tandem_settings::{read_map, write_duration};
 use tandem_wire::livekit as wire;
@@ -115,7 +115,9 @@ fn target(given: &str) -> Result<String, ApiError> {
     check_sip_text("transfer_to", given)?;
     if !given.contains([':', '@']) {
         match PhoneNumber::read(given) {
-            Ok(number) if number.as_str().starts_with('+') => return Ok(format!("tel:{}", number.as_str())),
+            Ok(number) if number.as_str().starts_with('+') => {
+                return Ok(format!("tel:{}", number.as_str()));
+            }
             // LiveKit's error for a text without a scheme follows.
             Ok(_) | Err(InvalidNumber::Character(..) | InvalidNumber::Empty) => {}
             Err(fault) => return Err(wrong_number(&fault)),
@@ -178,7 +180,10 @@ fn with_plain_number(uri: &str) -> Result<Cow<'_, str>, ApiError> {
         Ok(number) => number,
         // The user of a SIP URI may have more characters and parameters than a number.
         Err(InvalidNumber::Character(..) | InvalidNumber::Empty | InvalidNumber::Several)
-            if !is_tel && !user.contains(char::is_whitespace) => return Ok(uri.into()),
+            if !is_tel && !user.contains(char::is_whitespace) =>
+        {
+            return Ok(uri.into());
+        }
         Err(fault) => return Err(wrong_number(&fault)),
     };
     let is_plain = |octet: u8| octet.is_ascii_digit() || octet == b'+';

@@ -6,8 +6,8 @@ use tandem_api_base::messages::from_wire::lists::read_entry;
 use tandem_catalog::{NamedKind, ProjectCatalog, ProjectUpdate};
 use tandem_model::list_entry::NONE;
 use tandem_model::{
-    LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ReceivedFormat, ServerAccess, TrunkId, parse_day,
-    with_project_limits,
+    LimitsUpdate, OwnTrunks, PhoneNumber, ProjectState, ReceivedFormat, ServerAccess, TrunkId,
+    parse_day, with_project_limits,
 };
 use tandem_settings::read_residency;
 use tandem_wire::admin as wire;
@@ -20,7 +20,10 @@ pub(super) fn update(
         name: settings.name.map(Into::into),
         state: settings.state.as_deref().map(state).transpose()?,
         domain: settings.domain.map(Into::into),
-        numbers: settings.numbers.map(|list| numbers(&list.values)).transpose()?,
+        numbers: settings
+            .numbers
+            .map(|list| numbers(&list.values))
+            .transpose()?,
         removed_numbers: Vec::new(),
         added_numbers: Vec::new(),
         carriers: settings
@@ -96,7 +99,9 @@ fn numbers(texts: &[String]) -> Result<Vec<PhoneNumber>, ApiError> {
         .map(|text| {
             let entry = read_entry("numbers", text)?;
             let number = abroad.entry_in_e164(&entry);
-            Ok(number.filter(|number| !number.is_extension()).unwrap_or(entry))
+            Ok(number
+                .filter(|number| !number.is_extension())
+                .unwrap_or(entry))
         })
         .collect()
 }

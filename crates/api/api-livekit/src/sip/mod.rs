@@ -10,7 +10,9 @@ use tandem_api_base::auth::Grant;
 use tandem_api_base::commands::{Commands, created};
 use tandem_api_base::context::Context;
 use tandem_api_base::messages::egress_secrets::with_stored_secrets;
-use tandem_api_base::messages::from_wire::lists::{check_destinations, check_rule_lists, check_trunk_lists, is_any};
+use tandem_api_base::messages::from_wire::lists::{
+    check_destinations, check_rule_lists, check_trunk_lists, is_any,
+};
 use tandem_api_base::messages::to_wire::{ShownSecrets, Writer, legacy_inbound, legacy_outbound};
 use tandem_api_base::messages::url_tokens;
 use tandem_api_base::secrets::Secrets;
@@ -210,7 +212,11 @@ impl SipService {
         let catalog = self.plane.catalog();
         let trunk = catalog.inbound_trunk(&id).ok_or_else(no_trunk)?;
         let message = wire::GetSipInboundTrunkResponse {
-            trunk: Some(self.secrets.writer_for(context).inbound_trunk_with_idle(trunk)),
+            trunk: Some(
+                self.secrets
+                    .writer_for(context)
+                    .inbound_trunk_with_idle(trunk),
+            ),
         };
         Ok(Answer::at(catalog.revision(), message))
     }
@@ -246,7 +252,11 @@ impl SipService {
                 ) || list::is_in_block(&request.numbers, &trunk.spec.numbers))
         });
         let items = listed
-            .map(|trunk| self.secrets.writer_for(context).inbound_trunk_with_idle(trunk))
+            .map(|trunk| {
+                self.secrets
+                    .writer_for(context)
+                    .inbound_trunk_with_idle(trunk)
+            })
             .collect();
         let message = wire::ListSipInboundTrunkResponse { items };
         Ok(Answer::at(catalog.revision(), message))

@@ -179,8 +179,7 @@ pub(super) fn routed_call(
 ) -> Result<RoutedCall, ApiError> {
     let new: NewCall = object.read()?;
     let to = new.sip_call_to.as_str();
-    PhoneNumber::read(to)
-        .map_err(|fault| wrong("sipCallTo", fault))?;
+    PhoneNumber::read(to).map_err(|fault| wrong("sipCallTo", fault))?;
     let from = new.sip_call_from.as_deref().filter(|from| !from.is_empty());
     let (rule, trunk) = route(new.routing_rule_id, new.gateway_id, catalog, from)?;
     let from = match from {

@@ -94,7 +94,9 @@ impl AllowedDestinations {
     /// Whether the list has [`NONE`] or a range, which release 0.4.0 cannot read.
     #[must_use]
     pub fn has_none_or_range(&self) -> bool {
-        self.0.iter().any(|entry| matches!(entry, Entry::Nothing | Entry::Range(_)))
+        self.0
+            .iter()
+            .any(|entry| matches!(entry, Entry::Nothing | Entry::Range(_)))
     }
 
     /// Checks that a number may be called.
@@ -173,7 +175,11 @@ impl Entry {
                         .and_then(Reading::surcharge)
                         .is_some()
             }
-            Self::Ordinary | Self::Nothing | Self::Range(_) | Self::Extensions | Self::Country(_) => false,
+            Self::Ordinary
+            | Self::Nothing
+            | Self::Range(_)
+            | Self::Extensions
+            | Self::Country(_) => false,
         }
     }
 }

@@ -63,7 +63,12 @@ impl ReceivedFormat<'_> {
         } else if let Some(digits) = text.strip_suffix('*') {
             format!("{}*", self.prefix_in_e164(digits)?)
         } else {
-            self.to_e164(text)?
+            // In Brazil, 00 and two digits choose a carrier. If the rest fits no plan, these digits were a country code.
+            self.to_e164(text).or_else(|| {
+                let abroad = PhoneNumber::new(text).without_prefix("00");
+                let is_abroad = self.country.is_some() && abroad.as_str().starts_with('+');
+                (is_abroad && abroad.fits_numbering_plan()).then(|| abroad.as_str().to_owned())
+            })?
         };
         Some(PhoneNumber::new(&rewritten))
     }
@@ -96,7 +101,9 @@ pub(crate) fn has_national_prefix(number: &str) -> bool {
     number
         .strip_prefix('+')
         .and_then(Reading::international)
-        .is_some_and(|reading| reading.plan.national_prefix == "0" && reading.national.starts_with('0'))
+        .is_some_and(|reading| {
+            reading.plan.national_prefix == "0" && reading.national.starts_with('0')
+        })
 }
 
 impl PhoneNumber {
@@ -104,7 +111,10 @@ impl PhoneNumber {
     /// with 0.
     #[must_use]
     pub fn may_be_national(&self) -> bool {
-        matches!(self.as_str().as_bytes(), [b'0'..=b'9', ..] | [b'+', b'0', ..])
+        matches!(
+            self.as_str().as_bytes(),
+            [b'0'..=b'9', ..] | [b'+', b'0', ..]
+        )
     }
 
     /// Whether this is a SIP user, or has at most six digits, so that it has a meaning only at one PBX or provider.

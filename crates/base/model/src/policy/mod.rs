@@ -117,7 +117,9 @@ fn misread_targets(attributes: &Attributes) -> impl Iterator<Item = InvalidAttri
         .iter()
         .filter(|(name, _)| TARGETS.iter().any(|target| name.starts_with(target)))
         .filter_map(|(name, value)| {
-            let text = value.strip_prefix("number:").filter(|text| !is_dialled(text))?;
+            let text = value
+                .strip_prefix("number:")
+                .filter(|text| !is_dialled(text))?;
             PhoneNumber::new(text).check().ok()?;
             let fault = PhoneNumber::read(text).err()?;
             Some(InvalidAttribute::new(name, value, fault.to_string()))

@@ -99,7 +99,12 @@ fn advantage(chosen: Subject<'_>, other: Subject<'_>) -> &'static str {
         "has a PIN"
     } else if priority(rule) != priority(other_rule) {
         "has a higher priority"
-    } else if other.numbers().iter().chain(other.callers()).any(|entry| NumberBlock::of(entry).is_some()) {
+    } else if other
+        .numbers()
+        .iter()
+        .chain(other.callers())
+        .any(|entry| NumberBlock::of(entry).is_some())
+    {
         "names a number more exactly, or comes first by kind, room and id"
     } else {
         "comes first by kind (direct, individual, callee), room and id"

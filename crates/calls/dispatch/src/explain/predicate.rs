@@ -9,8 +9,8 @@ use std::rc::Rc;
 
 use tandem_catalog::ProjectCatalog;
 use tandem_model::{
-    ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, PhoneNumber, RuleDirection,
-    TrunkId, attribute, normalize,
+    ACCOUNTS_TRUNK, AllowedAddress, CallerPattern, PhoneNumber, RuleDirection, TrunkId, attribute,
+    normalize,
 };
 
 use super::subject::Subject;

@@ -30,7 +30,13 @@ impl RuleQuery<'_> {
 }
 
 impl Matcher {
-    pub(super) fn rule_query<'a>(&self, call: Numbers, called: &str, caller: Caller<'a>, pin: PinInput) -> RuleQuery<'a> {
+    pub(super) fn rule_query<'a>(
+        &self,
+        call: Numbers,
+        called: &str,
+        caller: Caller<'a>,
+        pin: PinInput,
+    ) -> RuleQuery<'a> {
         let mut wider = self.caller_variants(call, caller);
         let callers = wider.len();
         for stem in self.rule_stem_forms.keys_of(called) {
@@ -40,7 +46,12 @@ impl Matcher {
                 wider.push(in_stem.with_caller_of(wider[index]));
             }
         }
-        RuleQuery { call, wider, caller, pin }
+        RuleQuery {
+            call,
+            wider,
+            caller,
+            pin,
+        }
     }
 
     /// Finds the best rule: rules of the trunk first, then rules without trunks. If no rule admits the caller, the
@@ -81,7 +92,12 @@ impl Matcher {
     }
 
     /// The best rule that admits the caller, among those of a trunk, or those without trunks.
-    pub(super) fn best_rule(&self, trunk: Option<Key>, query: &RuleQuery<'_>, refusal: &mut Option<Refusal>) -> Option<Found<'_>> {
+    pub(super) fn best_rule(
+        &self,
+        trunk: Option<Key>,
+        query: &RuleQuery<'_>,
+        refusal: &mut Option<Refusal>,
+    ) -> Option<Found<'_>> {
         query
             .variants()
             .filter_map(|call| {
@@ -97,12 +113,23 @@ impl Matcher {
                 }
                 Some(first)
             })
-            .reduce(|best, wider| if wider.candidate.beats(best.candidate) { wider } else { best })
+            .reduce(|best, wider| {
+                if wider.candidate.beats(best.candidate) {
+                    wider
+                } else {
+                    best
+                }
+            })
     }
 
     /// Replaces a rule with a PIN by one that rejects the caller by name, or that caller could guess PINs. This is no part of
     /// the order of rules, where it would also lift a blocklist above the rules without a PIN that are its exceptions.
-    pub(super) fn or_blocklist<'m>(&'m self, best: Found<'m>, trunk: impl FnOnce() -> Option<Key>, query: &RuleQuery<'_>) -> Found<'m> {
+    pub(super) fn or_blocklist<'m>(
+        &'m self,
+        best: Found<'m>,
+        trunk: impl FnOnce() -> Option<Key>,
+        query: &RuleQuery<'_>,
+    ) -> Found<'m> {
         if !best.has_pin {
             return best;
         }
@@ -121,7 +148,13 @@ impl Matcher {
             .unwrap_or(best)
     }
 
-    fn record_rules(&self, trunk: Option<Key>, best: Option<Found<'_>>, query: &RuleQuery<'_>, recorder: &mut impl Recorder) {
+    fn record_rules(
+        &self,
+        trunk: Option<Key>,
+        best: Option<Found<'_>>,
+        query: &RuleQuery<'_>,
+        recorder: &mut impl Recorder,
+    ) {
         let rule = best.map(|found| &**found.rule());
         if let Some(rule) = rule {
             recorder.rule(&rule.id, Outcome::Chosen);

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use percent_encoding::percent_decode_str;
-use tandem_model::{InvalidNumber, 
-    ACCOUNTS_TRUNK, CallId, ConferenceEventKind, ConferenceRole, MachineDetection, MachinePolicy,
-    PhoneNumber, StatusEvent, Timestamp, combine_fields,
+use tandem_model::{
+    ACCOUNTS_TRUNK, CallId, ConferenceEventKind, ConferenceRole, InvalidNumber, MachineDetection,
+    MachinePolicy, PhoneNumber, StatusEvent, Timestamp, combine_fields,
 };
 
 use super::{Element, InvalidTwiml, MAX_SECONDS, recordings};
@@ -48,7 +48,9 @@ pub(super) fn dial(dial: Element<'_>) -> Result<Verb, InvalidTwiml> {
         .map(|text| match PhoneNumber::read(text) {
             // Applications pass on the caller as they have got it, such as client:ann.
             Err(InvalidNumber::Character(..) | InvalidNumber::Empty) => Ok(PhoneNumber::new(text)),
-            read => read.map_err(|fault| dial.fault(format!("callerId is no phone number, because {fault}"))),
+            read => read.map_err(|fault| {
+                dial.fault(format!("callerId is no phone number, because {fault}"))
+            }),
         })
         .transpose()?;
     if let Some(element) = dial.child("Conference") {

@@ -19,7 +19,7 @@ use crate::CliError;
 use crate::args::Common;
 use crate::client::{Client, Method, Received, field, methods, set_field};
 use crate::guard::RoutingArgs;
-use crate::input::{ListEdits as _, list_edits, Fields, to_list_update};
+use crate::input::{Fields, ListEdits as _, list_edits, to_list_update};
 use crate::output::created::created;
 use crate::output::table::{Cell, Column, record};
 use crate::output::{show, show_item};

@@ -140,12 +140,27 @@ fn update(args: UpdateArgs, out: &mut dyn Write) -> Result<(), CliError> {
     let mut request = args.settings.into_update(id, args.role, connection)?;
     let edits = args.edits.edits();
     if !edits.is_empty() {
-        let keys = args.write.client()?.call(&methods::LIST_KEYS, &ListKeysRequest::default())?;
-        let stored = keys.items.iter().find(|key| key.id == request.id).ok_or_else(|| {
-            CliError::not_found(format!("no key has the id {}", request.id), "tandem key list")
-        })?;
+        let keys = args
+            .write
+            .client()?
+            .call(&methods::LIST_KEYS, &ListKeysRequest::default())?;
+        let stored = keys
+            .items
+            .iter()
+            .find(|key| key.id == request.id)
+            .ok_or_else(|| {
+                CliError::not_found(
+                    format!("no key has the id {}", request.id),
+                    "tandem key list",
+                )
+            })?;
         let limits = stored.limits.clone().unwrap_or_default();
-        write_edits(edits, &limits, request.limits.get_or_insert_default(), connection)?;
+        write_edits(
+            edits,
+            &limits,
+            request.limits.get_or_insert_default(),
+            connection,
+        )?;
     }
     let key = args.write.client()?.call(&methods::UPDATE_KEY, &request)?;
     show(&args.write.common.output, key.json(), out, |_| {

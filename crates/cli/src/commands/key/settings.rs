@@ -10,7 +10,7 @@ use tandem_wire::well_known::Timestamp;
 use crate::CliError;
 use crate::age::{now, parse_duration, to_timestamp};
 use crate::client::Connection;
-use crate::input::{list_edits, ListEdit, List, entries, given};
+use crate::input::{List, ListEdit, entries, given, list_edits};
 use crate::names::{NameOrId, Named};
 
 const LIMITS: &str = "Limits (0 or any for no limit)";
@@ -152,14 +152,22 @@ list_edits!(pub(super) KeyEdits {
 });
 
 /// Adds the edited lists to an update, because the API only replaces them.
-pub(super) fn write_edits(edits: Vec<ListEdit>, stored: &KeyLimits, update: &mut KeyLimitsUpdate, connection: &Connection) -> Result<(), CliError> {
+pub(super) fn write_edits(
+    edits: Vec<ListEdit>,
+    stored: &KeyLimits,
+    update: &mut KeyLimitsUpdate,
+    connection: &Connection,
+) -> Result<(), CliError> {
     for mut edit in edits {
         let (former, new) = if edit.field == "allowed_trunks" {
             edit.add = trunk_ids(connection, edit.add)?;
             edit.remove = trunk_ids(connection, edit.remove)?;
             (&stored.allowed_trunks, &mut update.allowed_trunks)
         } else {
-            (&stored.allowed_destinations, &mut update.allowed_destinations)
+            (
+                &stored.allowed_destinations,
+                &mut update.allowed_destinations,
+            )
         };
         edit.check_is_alone(new.is_some())?;
         *new = Some(list(edit.applied_to(former)));
@@ -167,7 +175,10 @@ pub(super) fn write_edits(edits: Vec<ListEdit>, stored: &KeyLimits, update: &mut
     Ok(())
 }
 
-fn trunk_ids(connection: &Connection, names: impl IntoIterator<Item = String>) -> Result<Vec<String>, CliError> {
+fn trunk_ids(
+    connection: &Connection,
+    names: impl IntoIterator<Item = String>,
+) -> Result<Vec<String>, CliError> {
     names
         .into_iter()
         .map(|name| match name.as_str() {

@@ -17,7 +17,7 @@ use crate::CliError;
 use crate::args::WriteArgs;
 use crate::client::Client;
 use crate::guard::RoutingArgs;
-use crate::input::{ListEdits, List, entries, into_fields};
+use crate::input::{List, ListEdits, entries, into_fields};
 use crate::names::{NameOrId, Named, has_reference, identify_fields};
 use crate::output::created::created;
 use crate::output::table::record;
@@ -147,7 +147,8 @@ impl Resource {
                         .id(&write.common.connection, &name.to_owned().into())?;
                     self.get(&write.client()?, &id)
                 };
-                let mut request = self.update_request(&target, &*options, &edits.edits(), stored)?;
+                let mut request =
+                    self.update_request(&target, &*options, &edits.edits(), stored)?;
                 if let Some(Value::String(id)) = request.get_mut(self.id_key) {
                     *id = self
                         .named

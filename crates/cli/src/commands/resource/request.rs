@@ -7,7 +7,9 @@ use super::{Resource, UpdateTarget};
 use crate::CliError;
 use crate::input::document::Document;
 use crate::input::pointer::snake;
-use crate::input::{ListEdit, Fields, from_file, from_options, into_fields, read, schema, to_list_update};
+use crate::input::{
+    Fields, ListEdit, from_file, from_options, into_fields, read, schema, to_list_update,
+};
 
 impl Resource {
     pub(super) fn create_request(
@@ -73,7 +75,9 @@ impl Resource {
         overlay(&mut fields, plain);
         let mut fields = Value::from(fields);
         if action == "replace" {
-            edits.iter().try_for_each(|edit| edit.check_is_alone(true))?;
+            edits
+                .iter()
+                .try_for_each(|edit| edit.check_is_alone(true))?;
             options.edit_whole(&mut fields)?;
         } else {
             let id = request[self.id_key].as_str().unwrap_or_default();
@@ -190,12 +194,17 @@ impl Resource {
 pub(super) const GROUPS: [&str; 2] = ["limits", "profile"];
 
 /// The API replaces the limits of a trunk as a whole, so their list is edited here.
-fn write_edit(edit: &ListEdit, update: &mut Value, stored: impl FnOnce() -> Result<Value, CliError>) -> Result<(), CliError> {
+fn write_edit(
+    edit: &ListEdit,
+    update: &mut Value,
+    stored: impl FnOnce() -> Result<Value, CliError>,
+) -> Result<(), CliError> {
     let Some((group, name)) = edit.field.split_once('.') else {
         return edit.write_to(update);
     };
     edit.check_is_alone(!update[group][name].is_null())?;
-    let former: Vec<String> = serde_json::from_value(stored()?[group][name].take()).unwrap_or_default();
+    let former: Vec<String> =
+        serde_json::from_value(stored()?[group][name].take()).unwrap_or_default();
     update[group][name] = json!(edit.applied_to(&former));
     Ok(())
 }

@@ -13,8 +13,8 @@ use super::summary;
 use crate::CliError;
 use crate::client::Connection;
 use crate::commands::resource::FieldOptions;
+use crate::input::{List, agents, joined_or_empty, list, list_edits, pair, to_list_update};
 use crate::names::NameOrId;
-use crate::input::{list_edits, List, agents, joined_or_empty, list, pair, to_list_update};
 
 /// Fields of a rule.
 #[derive(Debug, Args, Serialize)]

@@ -20,7 +20,7 @@ use self::profile::ProfileOptions;
 use crate::CliError;
 use crate::client::{Connection, Received, field, methods};
 use crate::commands::resource::{FieldOptions, Resource, ResourceCommand};
-use crate::input::{list_edits, Fields, List, entries, joined_or_empty, json_object, list};
+use crate::input::{Fields, List, entries, joined_or_empty, json_object, list, list_edits};
 use crate::names::{NameOrId, Named};
 use crate::output::table::{Cell, Column};
 use crate::view::View;

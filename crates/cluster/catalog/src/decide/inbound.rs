@@ -130,8 +130,14 @@ fn updated(stored: &InboundTrunkSpec, update: &InboundTrunkUpdate) -> InboundTru
     let mut spec = stored.clone();
     update.options.clone().apply_to(&mut spec.options);
     let format = ReceivedFormat::of(spec.options.as_deref());
-    change_numbers(&mut spec.numbers, update.numbers.as_ref(), |list| format.rewrite(list));
-    change_numbers(&mut spec.allowed_numbers, update.allowed_numbers.as_ref(), |list| rewrite_callers(format, list));
+    change_numbers(&mut spec.numbers, update.numbers.as_ref(), |list| {
+        format.rewrite(list)
+    });
+    change_numbers(
+        &mut spec.allowed_numbers,
+        update.allowed_numbers.as_ref(),
+        |list| rewrite_callers(format, list),
+    );
     change_filter(
         &mut spec.allowed_addresses,
         update.allowed_addresses.as_ref(),

@@ -6,15 +6,17 @@
 use std::sync::Arc;
 
 use tandem_model::{
-    DispatchRule, DispatchRuleId, DispatchRuleSpec, RuleAttributes, RuleDirection,
-    SealedPin, Timestamp,
+    DispatchRule, DispatchRuleId, DispatchRuleSpec, RuleAttributes, RuleDirection, SealedPin,
+    Timestamp,
 };
 
 use super::first_free;
 use crate::list_change::{change_filter, change_list, change_regions, check_list};
 use crate::merge::{lift_encryption, merge_attributes, set, sync_encryption};
 use crate::object::stamps;
-use crate::stored_lists::{change_numbers, normalize_rule, rewrite_called, rewrite_callers, rule_format, set_rule_idle};
+use crate::stored_lists::{
+    change_numbers, normalize_rule, rewrite_called, rewrite_callers, rule_format, set_rule_idle,
+};
 use crate::validate::{
     check_dial_through, check_media, check_policies, check_rule, check_rule_claims,
 };
@@ -135,11 +137,17 @@ pub(super) fn updated_event(
     }))
 }
 
-fn change_scope(catalog: &ProjectCatalog, spec: &mut DispatchRuleSpec, update: &DispatchRuleUpdate) {
+fn change_scope(
+    catalog: &ProjectCatalog,
+    spec: &mut DispatchRuleSpec,
+    update: &DispatchRuleUpdate,
+) {
     change_filter(&mut spec.scope.trunk_ids, update.trunk_ids.as_ref());
     if let Some(change) = &update.numbers {
         let mut numbers = std::mem::take(&mut spec.scope.numbers);
-        change_numbers(&mut numbers, Some(change), |list| rewrite_called(catalog, spec, list));
+        change_numbers(&mut numbers, Some(change), |list| {
+            rewrite_called(catalog, spec, list)
+        });
         spec.scope.numbers = numbers;
         if change.clear {
             set_rule_idle(spec, false);
@@ -147,7 +155,9 @@ fn change_scope(catalog: &ProjectCatalog, spec: &mut DispatchRuleSpec, update: &
     }
     if let Some(change) = &update.inbound_numbers {
         let format = rule_format(catalog, spec);
-        change_numbers(&mut spec.scope.inbound_numbers, Some(change), |list| rewrite_callers(format, list));
+        change_numbers(&mut spec.scope.inbound_numbers, Some(change), |list| {
+            rewrite_callers(format, list)
+        });
     }
 }
 

@@ -32,24 +32,52 @@ struct List<'a> {
 }
 
 fn lists(object: &Object) -> Vec<List<'_>> {
-    let list = |field, role, entries| List { field, role, entries };
+    let list = |field, role, entries| List {
+        field,
+        role,
+        entries,
+    };
     match object {
         Object::InboundTrunk(trunk) => vec![
             list("trunk.numbers", Role::Called, &trunk.spec.numbers[..]),
-            list("trunk.allowed_numbers", Role::Callers, &trunk.spec.allowed_numbers),
+            list(
+                "trunk.allowed_numbers",
+                Role::Callers,
+                &trunk.spec.allowed_numbers,
+            ),
         ],
         Object::DispatchRule(rule) => vec![
-            list("dispatch_rule.numbers", Role::Called, &rule.spec.scope.numbers[..]),
-            list("dispatch_rule.inbound_numbers", Role::Callers, &rule.spec.scope.inbound_numbers),
+            list(
+                "dispatch_rule.numbers",
+                Role::Called,
+                &rule.spec.scope.numbers[..],
+            ),
+            list(
+                "dispatch_rule.inbound_numbers",
+                Role::Callers,
+                &rule.spec.scope.inbound_numbers,
+            ),
         ],
-        Object::OutboundTrunk(trunk) => vec![list("trunk.numbers", Role::CallerIds, &trunk.spec.numbers[..])],
-        Object::Account(account) => vec![list("number", Role::CallerIds, account.spec.number.as_slice())],
+        Object::OutboundTrunk(trunk) => vec![list(
+            "trunk.numbers",
+            Role::CallerIds,
+            &trunk.spec.numbers[..],
+        )],
+        Object::Account(account) => vec![list(
+            "number",
+            Role::CallerIds,
+            account.spec.number.as_slice(),
+        )],
         Object::RouteSet(_) | Object::CountryRoute(_) | Object::Webhook(_) => Vec::new(),
     }
 }
 
 /// Checks the new entries of an object. `after` has the trunks that a rule will have.
-pub(crate) fn check(before: &ProjectCatalog, after: &ProjectCatalog, object: &Object) -> Result<(), Refusal> {
+pub(crate) fn check(
+    before: &ProjectCatalog,
+    after: &ProjectCatalog,
+    object: &Object,
+) -> Result<(), Refusal> {
     let stored = before.object(&object.id());
     let stored = stored.as_ref().map(lists).unwrap_or_default();
     let format = LazyCell::new(|| likely_format(after, object));
@@ -67,7 +95,10 @@ pub(crate) fn check(before: &ProjectCatalog, after: &ProjectCatalog, object: &Ob
                 ))
             });
             if let Some(fault) = fault {
-                return Err(Refusal::invalid(list.field, text(list.field, entry, &fault)));
+                return Err(Refusal::invalid(
+                    list.field,
+                    text(list.field, entry, &fault),
+                ));
             }
         }
     }
@@ -80,16 +111,26 @@ pub fn number_warnings(object: &Object, catalog: &ProjectCatalog) -> Vec<String>
     // The lists of a trunk are rewritten together with its country, but those of its rules are not.
     let format = LazyCell::new(|| match object {
         Object::DispatchRule(rule) => rule_format(catalog, &rule.spec),
-        Object::InboundTrunk(_) | Object::OutboundTrunk(_) | Object::RouteSet(_) | Object::CountryRoute(_) | Object::Webhook(_) | Object::Account(_) => ReceivedFormat::default(),
+        Object::InboundTrunk(_)
+        | Object::OutboundTrunk(_)
+        | Object::RouteSet(_)
+        | Object::CountryRoute(_)
+        | Object::Webhook(_)
+        | Object::Account(_) => ReceivedFormat::default(),
     });
-    let takes_phones = matches!(object, Object::DispatchRule(rule) if rule.spec.scope.trunk_ids.is_empty());
+    let takes_phones =
+        matches!(object, Object::DispatchRule(rule) if rule.spec.scope.trunk_ids.is_empty());
     let warning = |list: &List<'_>, entry: &PhoneNumber| {
         let is_national = entry.may_be_national() && !(takes_phones && list.role == Role::Called);
         let fault = fault(list.role, entry).or_else(|| {
             let number = international_form(is_national.then(|| *format)?, entry)?;
             Some(format!("calls have it as {}: write that", number.as_str()))
         })?;
-        Some(text(list.field, entry, &format!("no call can match it, because {fault}")))
+        Some(text(
+            list.field,
+            entry,
+            &format!("no call can match it, because {fault}"),
+        ))
     };
     lists(object)
         .iter()
@@ -114,7 +155,11 @@ pub(crate) fn check_reservations(added: &[&PhoneNumber]) -> Result<(), Refusal> 
 pub fn reservation_warning(project: &Project) -> Option<String> {
     project.spec.numbers.iter().find_map(|entry| {
         let fault = fault(Role::Called, entry)?;
-        Some(text("numbers", entry, &format!("no call can match it, because {fault}")))
+        Some(text(
+            "numbers",
+            entry,
+            &format!("no call can match it, because {fault}"),
+        ))
     })
 }
 
@@ -138,8 +183,9 @@ fn fault(role: Role, entry: &PhoneNumber) -> Option<String> {
         digits.bytes().all(|octet| octet.is_ascii_digit())
             && (digits.starts_with('0') || digits.len() >= MIN_PREFIX_DIGITS)
     });
-    (role == Role::Callers || is_meant_as_prefix || text.starts_with('+'))
-        .then(|| "a prefix has + and a country code, and one * at its end: write it like +1900*".to_owned())
+    (role == Role::Callers || is_meant_as_prefix || text.starts_with('+')).then(|| {
+        "a prefix has + and a country code, and one * at its end: write it like +1900*".to_owned()
+    })
 }
 
 /// The entry in E.164, if that matches other calls than the entry itself.
@@ -152,15 +198,30 @@ fn international_form(format: ReceivedFormat<'_>, entry: &PhoneNumber) -> Option
 /// The format in which a user probably writes national numbers: that of a trunk's country, or of its first number.
 fn likely_format(catalog: &ProjectCatalog, object: &Object) -> ReceivedFormat<'static> {
     let country = |trunk: &InboundTrunk| {
-        let of_number = || trunk.spec.numbers.first().filter(|number| !number.may_be_national())?.country();
-        ReceivedFormat::of(trunk.spec.options.as_deref()).country.or_else(of_number)
+        let of_number = || {
+            trunk
+                .spec
+                .numbers
+                .first()
+                .filter(|number| !number.may_be_national())?
+                .country()
+        };
+        ReceivedFormat::of(trunk.spec.options.as_deref())
+            .country
+            .or_else(of_number)
     };
     ReceivedFormat {
         international_prefix: "",
         country: match object {
             Object::InboundTrunk(trunk) => country(trunk),
-            Object::DispatchRule(rule) => rule_trunks(catalog, &rule.spec).into_iter().find_map(country),
-            Object::OutboundTrunk(_) | Object::RouteSet(_) | Object::CountryRoute(_) | Object::Webhook(_) | Object::Account(_) => None,
+            Object::DispatchRule(rule) => rule_trunks(catalog, &rule.spec)
+                .into_iter()
+                .find_map(country),
+            Object::OutboundTrunk(_)
+            | Object::RouteSet(_)
+            | Object::CountryRoute(_)
+            | Object::Webhook(_)
+            | Object::Account(_) => None,
         },
     }
 }

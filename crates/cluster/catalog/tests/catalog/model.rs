@@ -10,8 +10,9 @@ use proptest::sample::select;
 use tandem_catalog::{
     ClusterCatalog, Command, DispatchRuleUpdate, Event, InboundTrunkUpdate, ListChange,
 };
-use tandem_model::{TrunkOptions, 
+use tandem_model::{
     DispatchRuleId, DispatchRuleSpec, InboundTrunkSpec, MediaConfig, PhoneNumber, TrunkId,
+    TrunkOptions,
 };
 
 use crate::support::{Harness, inbound, numbers, pin, rule};
@@ -168,7 +169,10 @@ fn run(model: &mut Model, harness: &mut Harness, step: Step) {
         Step::ReplaceTrunk(index, mut spec) => {
             if let Some(id) = nth(&model.trunks, index) {
                 let command = Command::ReplaceInboundTrunk(id.clone(), Box::new(spec.clone()));
-                spec.options = model.trunks[&id].options.clone().filter(|_| spec.numbers.is_empty());
+                spec.options = model.trunks[&id]
+                    .options
+                    .clone()
+                    .filter(|_| spec.numbers.is_empty());
                 put_trunk(model, harness, &id, spec, &command);
             }
         }

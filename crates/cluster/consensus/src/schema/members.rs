@@ -109,11 +109,13 @@ impl MemberLevels {
         let Some((level, node)) = levels.min() else {
             return Ok(());
         };
-        let check = |key, is_used: fn(&ClusterCatalog, &Envelope) -> bool| {
-            match LEDGER.check_meaning(key, level) {
-                Err(field) if is_used(before, envelope) => Err(NotApplied::UpgradeNeeded { node, field }),
-                Ok(()) | Err(_) => Ok(()),
+        let check = |key, is_used: fn(&ClusterCatalog, &Envelope) -> bool| match LEDGER
+            .check_meaning(key, level)
+        {
+            Err(field) if is_used(before, envelope) => {
+                Err(NotApplied::UpgradeNeeded { node, field })
             }
+            Ok(()) | Err(_) => Ok(()),
         };
         check("shared-numbers", shares_numbers)?;
         check("list-entries", has_new_list_entries)

@@ -134,7 +134,10 @@ fn both_apis_share_catalog_and_page() {
     }
     // An empty list would allow all.
     let update = json!({"allowed_destinations": {"remove": ["de"]}});
-    let (_, emptied) = twirp("UpdateSIPAccount", json!({"sip_account_id": "cy", "update": update}));
+    let (_, emptied) = twirp(
+        "UpdateSIPAccount",
+        json!({"sip_account_id": "cy", "update": update}),
+    );
     assert_eq!(emptied["allowed_destinations"], json!(["none"]));
     assert_eq!(
         [(); 2].map(|()| rest("DELETE", "/cy", json!({})).0),

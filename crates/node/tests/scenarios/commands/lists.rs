@@ -12,46 +12,209 @@ const MISREAD: &str = "+493023125123.0";
 
 /// Requests whose `$` is a number, each with the fields that it tries.
 const WRITTEN: &[(&str, &str, &str)] = &[
-    ("SIPInboundTrunkInfo.numbers", "CreateSIPInboundTrunk", r#"{"trunk": {"numbers": [$]}}"#),
-    ("SIPInboundTrunkInfo.allowed_numbers", "CreateSIPInboundTrunk", r#"{"trunk": {"numbers": ["+4940"], "allowed_numbers": [$]}}"#),
-    ("SIPInboundTrunkUpdate.numbers", "UpdateSIPInboundTrunk", r#"{"sip_trunk_id": "ST_a", "update": {"numbers": {"add": [$]}}}"#),
-    ("SIPInboundTrunkUpdate.allowed_numbers", "UpdateSIPInboundTrunk", r#"{"sip_trunk_id": "ST_a", "update": {"allowed_numbers": {"set": [$]}}}"#),
-    ("SIPOutboundTrunkInfo.numbers", "CreateSIPOutboundTrunk", r#"{"trunk": {"address": "127.0.0.1:9", "numbers": [$]}}"#),
-    ("SIPOutboundTrunkUpdate.numbers", "UpdateSIPOutboundTrunk", r#"{"sip_trunk_id": "ST_a", "update": {"numbers": {"add": [$]}}}"#),
-    ("SIPUsageLimits.allowed_destinations", "CreateSIPInboundTrunk", r#"{"trunk": {"numbers": ["+4940"], "limits": {"allowed_destinations": [$]}}}"#),
-    ("SIPDispatchRuleInfo.numbers", "CreateSIPDispatchRule", r#"{"dispatch_rule": {"numbers": [$], ROOM}}"#),
-    ("SIPDispatchRuleInfo.inbound_numbers", "CreateSIPDispatchRule", r#"{"dispatch_rule": {"inbound_numbers": [$], ROOM}}"#),
-    ("CreateSIPDispatchRuleRequest.inbound_numbers", "CreateSIPDispatchRule", r#"{"inbound_numbers": [$], ROOM}"#),
-    ("SIPDispatchRuleUpdate.numbers", "UpdateSIPDispatchRule", r#"{"sip_dispatch_rule_id": "SDR_a", "update": {"numbers": {"add": [$]}}}"#),
-    ("SIPDispatchRuleUpdate.inbound_numbers", "UpdateSIPDispatchRule", r#"{"sip_dispatch_rule_id": "SDR_a", "update": {"inbound_numbers": {"add": [$]}}}"#),
-    ("CreateSIPParticipantRequest.sip_call_to", "CreateSIPParticipant", r#"{"sip_trunk_id": OUT, "room_name": "r", "sip_call_to": $}"#),
-    ("CreateSIPParticipantRequest.sip_number", "CreateSIPParticipant", r#"{"sip_trunk_id": OUT, "room_name": "r", "sip_call_to": "+4940123456", "sip_number": $}"#),
-    ("TransferSIPParticipantRequest.transfer_to", "TransferSIPParticipant", r#"{"room_name": "r", "participant_identity": "a", "transfer_to": $}"#),
-    ("TrunkOptions.allowed_callers", "Apply", r#"{"draft": {"objects": [{"inbound_trunk": {"name": "a", "numbers": ["+4940"]}, "trunk_options": {"allowed_callers": [$]}}]}}"#),
-    ("RuleOptions.allowed_callers", "Apply", r#"{"draft": {"objects": [{"dispatch_rule": {"name": "a", ROOM}, "rule_options": {"allowed_callers": [$]}}]}}"#),
-    ("PrefixRoute.prefix", "CreateRouteSet", r#"{"route_set": {"name": "a", "routes": [{"prefix": $, "targets": [{"trunk_id": OUT}]}]}}"#),
-    ("KeyLimits.allowed_destinations", "CreateKey", r#"{"role": "editor", "limits": {"allowed_destinations": [$]}}"#),
-    ("KeyLimitsUpdate.allowed_destinations", "UpdateKey", r#"{"id": KEY, "limits": {"allowed_destinations": {"values": [$]}}}"#),
-    ("SIPAccountInfo.number", "CreateSIPAccount", r#"{"account": {"user": "bob", "password": "a-long-password", "number": $}}"#),
-    ("SIPAccountInfo.allowed_destinations", "CreateSIPAccount", r#"{"account": {"user": "bob", "password": "a-long-password", "allowed_destinations": [$]}}"#),
-    ("SIPAccountInfo.emergency_numbers", "CreateSIPAccount", r#"{"account": {"user": "bob", "password": "a-long-password", "emergency_numbers": [$]}}"#),
-    ("SIPAccountUpdate.number", "UpdateSIPAccount", r#"{"sip_account_id": "ann", "update": {"number": $}}"#),
-    ("SIPAccountUpdate.allowed_destinations", "UpdateSIPAccount", r#"{"sip_account_id": "ann", "update": {"allowed_destinations": {"add": [$]}}}"#),
-    ("SIPAccountUpdate.emergency_numbers", "UpdateSIPAccount", r#"{"sip_account_id": "ann", "update": {"emergency_numbers": {"add": [$]}}}"#),
-    ("ProjectSettings.numbers", "CreateProject", r#"{"settings": {"name": "a", "numbers": {"values": [$]}}}"#),
-    ("Project.numbers", "Apply", r#"{"draft": {"projects": [{"name": "a", "numbers": [$]}]}}"#),
-    ("ExplainRequest.from", "Explain", r#"{"from": $, "to": "+4940"}"#),
-    ("ExplainRequest.to", "Explain", r#"{"from": "+4940", "to": $}"#),
-    ("ExplainInviteRequest.from", "ExplainInvite", r#"{"trunk_id": OUT, "from": $, "to": "+4940123456"}"#),
-    ("ExplainInviteRequest.to", "ExplainInvite", r#"{"trunk_id": OUT, "to": $}"#),
-    ("ExplainPlacementRequest.from", "ExplainPlacement", r#"{"trunk_id": OUT, "from": $, "to": "+4940123456"}"#),
-    ("ExplainPlacementRequest.to", "ExplainPlacement", r#"{"trunk_id": OUT, "to": $}"#),
-    ("ExplainRouteSetRequest.to", "ExplainRouteSet", r#"{"route_set_id": SET, "to": $}"#),
-    ("PolicyTestCall.from", "RunPolicyTests", r#"{"tests": [{"name": "a", "call": {"from": $, "to": "+4940"}, "expect": {"status": 404}}]}"#),
-    ("PolicyTestCall.to", "RunPolicyTests", r#"{"tests": [{"name": "a", "call": {"from": "+4940", "to": $}, "expect": {"status": 404}}]}"#),
+    (
+        "SIPInboundTrunkInfo.numbers",
+        "CreateSIPInboundTrunk",
+        r#"{"trunk": {"numbers": [$]}}"#,
+    ),
+    (
+        "SIPInboundTrunkInfo.allowed_numbers",
+        "CreateSIPInboundTrunk",
+        r#"{"trunk": {"numbers": ["+4940"], "allowed_numbers": [$]}}"#,
+    ),
+    (
+        "SIPInboundTrunkUpdate.numbers",
+        "UpdateSIPInboundTrunk",
+        r#"{"sip_trunk_id": "ST_a", "update": {"numbers": {"add": [$]}}}"#,
+    ),
+    (
+        "SIPInboundTrunkUpdate.allowed_numbers",
+        "UpdateSIPInboundTrunk",
+        r#"{"sip_trunk_id": "ST_a", "update": {"allowed_numbers": {"set": [$]}}}"#,
+    ),
+    (
+        "SIPOutboundTrunkInfo.numbers",
+        "CreateSIPOutboundTrunk",
+        r#"{"trunk": {"address": "127.0.0.1:9", "numbers": [$]}}"#,
+    ),
+    (
+        "SIPOutboundTrunkUpdate.numbers",
+        "UpdateSIPOutboundTrunk",
+        r#"{"sip_trunk_id": "ST_a", "update": {"numbers": {"add": [$]}}}"#,
+    ),
+    (
+        "SIPUsageLimits.allowed_destinations",
+        "CreateSIPInboundTrunk",
+        r#"{"trunk": {"numbers": ["+4940"], "limits": {"allowed_destinations": [$]}}}"#,
+    ),
+    (
+        "SIPDispatchRuleInfo.numbers",
+        "CreateSIPDispatchRule",
+        r#"{"dispatch_rule": {"numbers": [$], ROOM}}"#,
+    ),
+    (
+        "SIPDispatchRuleInfo.inbound_numbers",
+        "CreateSIPDispatchRule",
+        r#"{"dispatch_rule": {"inbound_numbers": [$], ROOM}}"#,
+    ),
+    (
+        "CreateSIPDispatchRuleRequest.inbound_numbers",
+        "CreateSIPDispatchRule",
+        r#"{"inbound_numbers": [$], ROOM}"#,
+    ),
+    (
+        "SIPDispatchRuleUpdate.numbers",
+        "UpdateSIPDispatchRule",
+        r#"{"sip_dispatch_rule_id": "SDR_a", "update": {"numbers": {"add": [$]}}}"#,
+    ),
+    (
+        "SIPDispatchRuleUpdate.inbound_numbers",
+        "UpdateSIPDispatchRule",
+        r#"{"sip_dispatch_rule_id": "SDR_a", "update": {"inbound_numbers": {"add": [$]}}}"#,
+    ),
+    (
+        "CreateSIPParticipantRequest.sip_call_to",
+        "CreateSIPParticipant",
+        r#"{"sip_trunk_id": OUT, "room_name": "r", "sip_call_to": $}"#,
+    ),
+    (
+        "CreateSIPParticipantRequest.sip_number",
+        "CreateSIPParticipant",
+        r#"{"sip_trunk_id": OUT, "room_name": "r", "sip_call_to": "+4940123456", "sip_number": $}"#,
+    ),
+    (
+        "TransferSIPParticipantRequest.transfer_to",
+        "TransferSIPParticipant",
+        r#"{"room_name": "r", "participant_identity": "a", "transfer_to": $}"#,
+    ),
+    (
+        "TrunkOptions.allowed_callers",
+        "Apply",
+        r#"{"draft": {"objects": [{"inbound_trunk": {"name": "a", "numbers": ["+4940"]}, "trunk_options": {"allowed_callers": [$]}}]}}"#,
+    ),
+    (
+        "RuleOptions.allowed_callers",
+        "Apply",
+        r#"{"draft": {"objects": [{"dispatch_rule": {"name": "a", ROOM}, "rule_options": {"allowed_callers": [$]}}]}}"#,
+    ),
+    (
+        "PrefixRoute.prefix",
+        "CreateRouteSet",
+        r#"{"route_set": {"name": "a", "routes": [{"prefix": $, "targets": [{"trunk_id": OUT}]}]}}"#,
+    ),
+    (
+        "KeyLimits.allowed_destinations",
+        "CreateKey",
+        r#"{"role": "editor", "limits": {"allowed_destinations": [$]}}"#,
+    ),
+    (
+        "KeyLimitsUpdate.allowed_destinations",
+        "UpdateKey",
+        r#"{"id": KEY, "limits": {"allowed_destinations": {"values": [$]}}}"#,
+    ),
+    (
+        "SIPAccountInfo.number",
+        "CreateSIPAccount",
+        r#"{"account": {"user": "bob", "password": "a-long-password", "number": $}}"#,
+    ),
+    (
+        "SIPAccountInfo.allowed_destinations",
+        "CreateSIPAccount",
+        r#"{"account": {"user": "bob", "password": "a-long-password", "allowed_destinations": [$]}}"#,
+    ),
+    (
+        "SIPAccountInfo.emergency_numbers",
+        "CreateSIPAccount",
+        r#"{"account": {"user": "bob", "password": "a-long-password", "emergency_numbers": [$]}}"#,
+    ),
+    (
+        "SIPAccountUpdate.number",
+        "UpdateSIPAccount",
+        r#"{"sip_account_id": "ann", "update": {"number": $}}"#,
+    ),
+    (
+        "SIPAccountUpdate.allowed_destinations",
+        "UpdateSIPAccount",
+        r#"{"sip_account_id": "ann", "update": {"allowed_destinations": {"add": [$]}}}"#,
+    ),
+    (
+        "SIPAccountUpdate.emergency_numbers",
+        "UpdateSIPAccount",
+        r#"{"sip_account_id": "ann", "update": {"emergency_numbers": {"add": [$]}}}"#,
+    ),
+    (
+        "ProjectSettings.numbers",
+        "CreateProject",
+        r#"{"settings": {"name": "a", "numbers": {"values": [$]}}}"#,
+    ),
+    (
+        "Project.numbers",
+        "Apply",
+        r#"{"draft": {"objects": [{"project": {"name": "a", "numbers": [$]}}]}}"#,
+    ),
+    (
+        "ProjectNumbers.add",
+        "UpdateProjectNumbers",
+        r#"{"project": "shop", "add": [$]}"#,
+    ),
+    (
+        "ProjectNumbers.remove",
+        "UpdateProjectNumbers",
+        r#"{"project": "shop", "remove": [$]}"#,
+    ),
+    (
+        "ExplainRequest.from",
+        "Explain",
+        r#"{"source": "127.0.0.1", "from": $, "to": "+4940"}"#,
+    ),
+    (
+        "ExplainRequest.to",
+        "Explain",
+        r#"{"source": "127.0.0.1", "from": "+4940", "to": $}"#,
+    ),
+    (
+        "ExplainInviteRequest.from",
+        "ExplainInvite",
+        r#"{"trunk_id": OUT, "from": $, "to": "+4940123456"}"#,
+    ),
+    (
+        "ExplainInviteRequest.to",
+        "ExplainInvite",
+        r#"{"trunk_id": OUT, "to": $}"#,
+    ),
+    (
+        "ExplainInviteRequest.forwarded_from",
+        "ExplainInvite",
+        r#"{"trunk_id": OUT, "forwarded_from": $, "to": "+4940123456"}"#,
+    ),
+    (
+        "ExplainPlacementRequest.from",
+        "ExplainPlacement",
+        r#"{"trunk_id": OUT, "from": $, "to": "+4940123456"}"#,
+    ),
+    (
+        "ExplainPlacementRequest.to",
+        "ExplainPlacement",
+        r#"{"trunk_id": OUT, "to": $}"#,
+    ),
+    (
+        "ExplainRouteSetRequest.to",
+        "ExplainRouteSet",
+        r#"{"route_set_id": SET, "to": $}"#,
+    ),
+    (
+        "PolicyTestCall.from",
+        "RunPolicyTests",
+        r#"{"tests": [{"name": "a", "call": {"from": $, "to": "+4940"}, "expect": {"status": 404}}]}"#,
+    ),
+    (
+        "PolicyTestCall.to",
+        "RunPolicyTests",
+        r#"{"tests": [{"name": "a", "call": {"from": "+4940", "to": $}, "expect": {"status": 404}}]}"#,
+    ),
 ];
 
-/// Searches must find the malformed numbers of past calls, and so read them as SIP does. The last three are revisions.
+/// Searches must find the malformed numbers of past calls, and so read them as SIP does. The fields from `Draft` on only have such a name.
 const NOT_WRITTEN: &[&str] = &[
     "EraseCallsRequest.number",
     "ListCallsRequest.from",
@@ -60,6 +223,9 @@ const NOT_WRITTEN: &[&str] = &[
     "ListEgressRequest.phone_number",
     "ListSIPInboundTrunkRequest.numbers",
     "ListSIPOutboundTrunkRequest.numbers",
+    "Draft.project_numbers",
+    "SIPDispatchRule.dispatch_rule_callee",
+    "StreamOutput.destinations",
     "DiffRequest.from",
     "DiffRequest.to",
     "RollbackRequest.to",
@@ -75,19 +241,38 @@ fn post(user: &User, method: &str, body: &Value) -> (u16, Value) {
         .services()
         .find(|service| service.methods().any(|one| one.name() == method))
         .expect("a method");
-    user.node.post(&format!("/twirp/{}/{method}", service.full_name()), body)
+    user.node
+        .post(&format!("/twirp/{}/{method}", service.full_name()), body)
 }
 
-fn add_number_fields(message: &MessageDescriptor, seen: &mut BTreeSet<String>, fields: &mut BTreeSet<String>) {
-    const ENDINGS: [&str; 9] = ["number", "numbers", "caller", "callers", "callee", "destinations", "from", "to", "prefixes"];
+fn add_number_fields(
+    message: &MessageDescriptor,
+    seen: &mut BTreeSet<String>,
+    fields: &mut BTreeSet<String>,
+) {
+    const ENDINGS: [&str; 9] = [
+        "number",
+        "numbers",
+        "caller",
+        "callers",
+        "callee",
+        "destinations",
+        "from",
+        "to",
+        "prefixes",
+    ];
     if !seen.insert(message.full_name().to_owned()) {
         return;
     }
     for field in message.fields() {
         let last_word = field.name().rsplit('_').next().unwrap_or_default();
-        let is_time = field.kind().as_message().is_some_and(|inner| inner.name() == "Timestamp");
+        let is_time = field
+            .kind()
+            .as_message()
+            .is_some_and(|inner| inner.name() == "Timestamp");
         let has_texts = matches!(field.kind(), Kind::String | Kind::Message(_)) && !is_time;
-        if has_texts && (ENDINGS.contains(&last_word) || field.name() == "prefix") {
+        let is_in_change = message.name().ends_with("Numbers") && field.is_list();
+        if has_texts && (is_in_change || ENDINGS.contains(&last_word) || field.name() == "prefix") {
             fields.insert(format!("{}.{}", message.name(), field.name()));
         } else if let Kind::Message(inner) = field.kind() {
             add_number_fields(&inner, seen, fields);
@@ -99,12 +284,18 @@ fn add_number_fields(message: &MessageDescriptor, seen: &mut BTreeSet<String>, f
 fn every_field_with_numbers_is_listed() {
     let mut seen = BTreeSet::new();
     let mut fields = BTreeSet::new();
-    for service in pool().services().filter(|service| ["livekit", "tandem.admin.v1"].contains(&service.package_name())) {
+    for service in pool()
+        .services()
+        .filter(|service| ["livekit", "tandem.admin.v1"].contains(&service.package_name()))
+    {
         for method in service.methods() {
             add_number_fields(&method.input(), &mut seen, &mut fields);
         }
     }
-    let listed = WRITTEN.iter().map(|row| row.0).chain(NOT_WRITTEN.iter().copied());
+    let listed = WRITTEN
+        .iter()
+        .map(|row| row.0)
+        .chain(NOT_WRITTEN.iter().copied());
     assert_eq!(fields, listed.map(str::to_owned).collect());
 }
 
@@ -113,13 +304,21 @@ fn every_field_with_numbers_is_read_strictly() {
     let user = User::new();
     let out = user.run_json("trunk out create --name out --numbers +4930111 --address 127.0.0.1:9");
     let routes = json!([{"targets": [{"trunk_id": out["sip_trunk_id"]}]}]);
-    let (_, set) = post(&user, "CreateRouteSet", &json!({"route_set": {"name": "all", "routes": routes}}));
+    let (_, set) = post(
+        &user,
+        "CreateRouteSet",
+        &json!({"route_set": {"name": "all", "routes": routes}}),
+    );
     let key = user.run_json("key create --role viewer");
     user.run("account create ann");
+    user.run("project create shop");
     let mut accepted = Vec::new();
     for (field, method, request) in WRITTEN {
         let request = request
-            .replace("ROOM", r#""rule": {"dispatch_rule_direct": {"room_name": "r"}}"#)
+            .replace(
+                "ROOM",
+                r#""rule": {"dispatch_rule_direct": {"room_name": "r"}}"#,
+            )
             .replace("OUT", &out["sip_trunk_id"].to_string())
             .replace(": SET", &format!(": {}", set["id"]))
             .replace(": KEY", &format!(": {}", key["key"]["id"]))
@@ -152,8 +351,20 @@ fn emptied_lists_stay_closed() {
         String::from_utf8_lossy(&output.stdout).contains("sends it to room")
     };
     for (noun, name, option, field, entry) in [
-        ("trunk in", "main", "allowed-numbers", "allowed_numbers", "+4940*"),
-        ("trunk in", "main", "allowed-addresses", "allowed_addresses", "127.0.0.1"),
+        (
+            "trunk in",
+            "main",
+            "allowed-numbers",
+            "allowed_numbers",
+            "+4940*",
+        ),
+        (
+            "trunk in",
+            "main",
+            "allowed-addresses",
+            "allowed_addresses",
+            "127.0.0.1",
+        ),
         ("rule", "desk", "trunks", "trunk_ids", "main"),
         ("rule", "desk", "numbers", "numbers", "+4930111222"),
     ] {
@@ -170,7 +381,9 @@ fn emptied_lists_stay_closed() {
 
         read[field] = json!([]);
         user.write("read.json", &read);
-        assert!(refusal(&user, &format!("{noun} update read.json")).contains("lost its last entry"));
+        assert!(
+            refusal(&user, &format!("{noun} update read.json")).contains("lost its last entry")
+        );
         user.run(&format!("{noun} update {name} --{option} any"));
         assert!(is_admitted(), "{option}");
         user.run(&format!("{noun} update {name} --add-{option} {entry}"));
@@ -190,16 +403,22 @@ fn emptied_list_of_a_file_is_refused() {
     assert!(refusal(&user, "apply -f routing.json").contains("lost its last entry"));
     write(json!(["any"]));
     user.run("apply -f routing.json");
-    assert_eq!(user.run_json("trunk in get main")["allowed_numbers"], json!([]));
+    assert_eq!(
+        user.run_json("trunk in get main")["allowed_numbers"],
+        json!([])
+    );
 }
 
 #[test]
 fn emptied_lists_of_a_key_stay_closed() {
     let user = User::new();
     user.run("trunk out create --name out --numbers +4930111 --address 127.0.0.1:9");
-    let created = user.run_json("key create --role application --allowed-trunks out --allowed-destinations DE");
+    let created = user
+        .run_json("key create --role application --allowed-trunks out --allowed-destinations DE");
     let id = text(&created["key"], "id");
-    let key = user.run_json(&format!("key update {id} --remove-allowed-trunks out --remove-allowed-destinations de"));
+    let key = user.run_json(&format!(
+        "key update {id} --remove-allowed-trunks out --remove-allowed-destinations de"
+    ));
     assert_eq!(key["limits"]["allowed_trunks"], json!(["none"]));
     assert_eq!(key["limits"]["allowed_destinations"], json!(["none"]));
 }

@@ -134,7 +134,9 @@ pub fn wrong(field: &'static str, text: impl Display) -> ApiError {
 }
 
 fn number(text: &str) -> Result<Option<PhoneNumber>, FieldError> {
-    (!text.is_empty()).then(|| read_number("number", text)).transpose()
+    (!text.is_empty())
+        .then(|| read_number("number", text))
+        .transpose()
 }
 
 /// One destination in its stored spelling.

@@ -18,7 +18,10 @@ use tandem_wire::{admin, livekit as wire};
 /// The entry and its fault, with the name of the field.
 pub fn read_entry(field: &str, text: &str) -> Result<PhoneNumber, FieldError> {
     if text == ANY {
-        return Err(FieldError::about(field, "any must be the only entry of a whole list: remove it, or the other entries"));
+        return Err(FieldError::about(
+            field,
+            "any must be the only entry of a whole list: remove it, or the other entries",
+        ));
     }
     or_stored(field, text, PhoneNumber::read_entry(text))
 }
@@ -28,13 +31,20 @@ pub(super) fn read_number(field: &str, text: &str) -> Result<PhoneNumber, FieldE
     or_stored(field, text, PhoneNumber::read(text))
 }
 
-fn or_stored(field: &str, text: &str, read: Result<PhoneNumber, InvalidNumber>) -> Result<PhoneNumber, FieldError> {
+fn or_stored(
+    field: &str,
+    text: &str,
+    read: Result<PhoneNumber, InvalidNumber>,
+) -> Result<PhoneNumber, FieldError> {
     read.or_else(|fault| {
         if PhoneNumber::is_stored_spelling(text) {
             return Ok(PhoneNumber::new(text));
         }
         let name = field.strip_prefix("update.").unwrap_or(field);
-        Err(FieldError::new(field, format!("{name} has {text:?}: {fault}")))
+        Err(FieldError::new(
+            field,
+            format!("{name} has {text:?}: {fault}"),
+        ))
     })
 }
 
@@ -80,7 +90,9 @@ pub fn clean_patterns(texts: &mut Vec<String>, stored: &[CallerPattern]) -> Resu
     clear_any(texts);
     for text in texts {
         if stored.iter().all(|pattern| pattern.as_str() != text) {
-            *text = read_pattern(text).map_err(|fault| FieldError::new(FIELD, format!("{FIELD} has {text:?}: {fault}")))?;
+            *text = read_pattern(text).map_err(|fault| {
+                FieldError::new(FIELD, format!("{FIELD} has {text:?}: {fault}"))
+            })?;
         }
     }
     Ok(())
@@ -111,7 +123,11 @@ pub fn clean_prefixes(set: &mut admin::RouteSet) {
 ///
 /// # Errors
 /// The field, and both remedies.
-pub fn check_not_emptied<T>(field: &str, written: &[String], stored: &[T]) -> Result<(), FieldError> {
+pub fn check_not_emptied<T>(
+    field: &str,
+    written: &[String],
+    stored: &[T],
+) -> Result<(), FieldError> {
     if written.is_empty() && !stored.is_empty() {
         return Err(emptied(field));
     }
@@ -129,13 +145,28 @@ fn emptied(field: &str) -> FieldError {
 ///
 /// # Errors
 /// As [`check_not_emptied`].
-pub fn check_trunk_lists(trunk: &wire::SipInboundTrunkInfo, stored: &InboundTrunkSpec, is_idle: bool) -> Result<(), FieldError> {
-    let was_idle = stored.options.as_ref().is_some_and(|options| options.is_idle);
+pub fn check_trunk_lists(
+    trunk: &wire::SipInboundTrunkInfo,
+    stored: &InboundTrunkSpec,
+    is_idle: bool,
+) -> Result<(), FieldError> {
+    let was_idle = stored
+        .options
+        .as_ref()
+        .is_some_and(|options| options.is_idle);
     if trunk.numbers.is_empty() && !is_idle && (was_idle || !stored.numbers.is_empty()) {
         return Err(emptied("numbers"));
     }
-    check_not_emptied("allowed_numbers", &trunk.allowed_numbers, &stored.allowed_numbers)?;
-    check_not_emptied("allowed_addresses", &trunk.allowed_addresses, &stored.allowed_addresses)?;
+    check_not_emptied(
+        "allowed_numbers",
+        &trunk.allowed_numbers,
+        &stored.allowed_numbers,
+    )?;
+    check_not_emptied(
+        "allowed_addresses",
+        &trunk.allowed_addresses,
+        &stored.allowed_addresses,
+    )?;
     check_destinations(trunk.limits.as_ref(), stored.options.as_deref())
 }
 
@@ -143,10 +174,17 @@ pub fn check_trunk_lists(trunk: &wire::SipInboundTrunkInfo, stored: &InboundTrun
 ///
 /// # Errors
 /// As [`check_not_emptied`].
-pub fn check_destinations(limits: Option<&wire::SipUsageLimits>, stored: Option<&TrunkOptions>) -> Result<(), FieldError> {
+pub fn check_destinations(
+    limits: Option<&wire::SipUsageLimits>,
+    stored: Option<&TrunkOptions>,
+) -> Result<(), FieldError> {
     limits.zip(stored).map_or(Ok(()), |(limits, stored)| {
         let stored = stored.limits.destinations.to_texts();
-        check_not_emptied("limits.allowed_destinations", &limits.allowed_destinations, &stored)
+        check_not_emptied(
+            "limits.allowed_destinations",
+            &limits.allowed_destinations,
+            &stored,
+        )
     })
 }
 
@@ -154,29 +192,57 @@ pub fn check_destinations(limits: Option<&wire::SipUsageLimits>, stored: Option<
 ///
 /// # Errors
 /// As [`check_not_emptied`].
-pub fn check_rule_lists(rule: &wire::SipDispatchRuleInfo, stored: &DispatchRuleSpec, is_idle: bool) -> Result<(), FieldError> {
+pub fn check_rule_lists(
+    rule: &wire::SipDispatchRuleInfo,
+    stored: &DispatchRuleSpec,
+    is_idle: bool,
+) -> Result<(), FieldError> {
     // Such a rule matches no call, and must have no lists.
-    if rule.attributes.get(attribute::TARGET_ONLY).is_some_and(|value| value == "true") {
+    if rule
+        .attributes
+        .get(attribute::TARGET_ONLY)
+        .is_some_and(|value| value == "true")
+    {
         return Ok(());
     }
-    let was_idle = stored.options.as_ref().is_some_and(|options| options.is_idle);
+    let was_idle = stored
+        .options
+        .as_ref()
+        .is_some_and(|options| options.is_idle);
     if rule.numbers.is_empty() && !is_idle && (was_idle || !stored.scope.numbers.is_empty()) {
         return Err(emptied("numbers"));
     }
-    check_not_emptied("inbound_numbers", &rule.inbound_numbers, &stored.scope.inbound_numbers)?;
+    check_not_emptied(
+        "inbound_numbers",
+        &rule.inbound_numbers,
+        &stored.scope.inbound_numbers,
+    )?;
     check_not_emptied("trunk_ids", &rule.trunk_ids, &stored.scope.trunk_ids)
 }
 
-pub(super) fn check_account_lists(account: &admin::SipAccountInfo, stored: &AccountSpec) -> Result<(), FieldError> {
+pub(super) fn check_account_lists(
+    account: &admin::SipAccountInfo,
+    stored: &AccountSpec,
+) -> Result<(), FieldError> {
     let options = stored.options();
-    check_not_emptied("allowed_addresses", &account.allowed_addresses, &options.allowed_addresses)?;
+    check_not_emptied(
+        "allowed_addresses",
+        &account.allowed_addresses,
+        &options.allowed_addresses,
+    )?;
     // An account that is written without destinations gets one country, and its file must apply again.
     let destinations = options.allowed_destinations.to_texts();
-    let home = destinations.first().and_then(|text| CountryCode::try_new(text).ok());
+    let home = destinations
+        .first()
+        .and_then(|text| CountryCode::try_new(text).ok());
     if options.allowed_destinations == AllowedDestinations::from_country(home) {
         return Ok(());
     }
-    check_not_emptied("allowed_destinations", &account.allowed_destinations, &destinations)
+    check_not_emptied(
+        "allowed_destinations",
+        &account.allowed_destinations,
+        &destinations,
+    )
 }
 
 pub(super) fn list<T>(

@@ -59,7 +59,10 @@ impl Reader<'_> {
                 .allowed_addresses
                 .map(|change| filter(&change, read_address))
                 .transpose()?,
-            allowed_numbers: number_list("update.allowed_numbers", update.allowed_numbers.as_ref())?,
+            allowed_numbers: number_list(
+                "update.allowed_numbers",
+                update.allowed_numbers.as_ref(),
+            )?,
             auth_username: update.auth_username.map(Into::into),
             auth_password: update.auth_password.map(|password| self.secret(&password)),
             auth_realm: update.auth_realm.map(Into::into),
@@ -144,7 +147,10 @@ impl Reader<'_> {
                 .map(|change| filter(&change, read_trunk_id))
                 .transpose()?,
             numbers: number_list("update.numbers", update.numbers.as_ref())?,
-            inbound_numbers: number_list("update.inbound_numbers", update.inbound_numbers.as_ref())?,
+            inbound_numbers: number_list(
+                "update.inbound_numbers",
+                update.inbound_numbers.as_ref(),
+            )?,
             agents: update
                 .agents
                 .map(|change| list(&change, |name| Ok(name.to_owned())))
