@@ -30,7 +30,7 @@ const READS: [&str; 9] = [
 ];
 
 /// Parts of the names of methods that need the role admin.
-const OPERATIONS: [&str; 12] = [
+const OPERATIONS: [&str; 13] = [
     "Key",
     "CreateProject",
     "UpdateProject",
