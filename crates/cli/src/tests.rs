@@ -169,10 +169,10 @@ fn update_file_forms() {
         ),
         (
             fields.clone(),
-            [&update[..], &["--trunks", "[]"]].concat(),
+            [&update[..], &["--trunks", "any"]].concat(),
             expected(
                 "update",
-                json!({"name": "n", "rule": fields["rule"], "trunk_ids": {"clear": true}}),
+                json!({"name": "n", "rule": fields["rule"], "trunk_ids": {"set": ["any"]}}),
             ),
         ),
         (

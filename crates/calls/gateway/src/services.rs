@@ -23,11 +23,11 @@ use tandem_transcriber::Transcriber;
 use tandem_usage::Usage;
 
 use crate::callbacks::Callbacks;
+use crate::final_callbacks::FinalCallbacks;
 use crate::guard::DestinationGuard;
 use crate::record::{repair, steps};
 use crate::sip::dialog_tags::DialogTags;
 use crate::speech_meter::CallMeter;
-use crate::status_callbacks::FinalCallbacks;
 use crate::timeline::Timeline;
 
 /// The services that a gateway uses.

@@ -129,6 +129,8 @@ pub enum AdminCommand {
     #[command(subcommand)]
     Key(key::KeyCommand),
     /// Keep customers, or staging and production, apart in one cluster
+    ///
+    /// Give any other command --project NAME, or set TANDEM_PROJECT, to act in that project.
     #[command(subcommand)]
     Project(project::ProjectCommand),
     /// Create a cluster, show it, and change its members

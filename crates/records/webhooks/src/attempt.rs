@@ -10,7 +10,7 @@ use tandem_tasks::run_blocking;
 use tokio::time::timeout;
 
 use crate::shared::Shared;
-use crate::{Delivery, Receivers, Target};
+use crate::{Delivery, Failure, Receivers, Target};
 
 /// One attempt of a delivery.
 pub(crate) struct Attempt {
@@ -18,18 +18,6 @@ pub(crate) struct Attempt {
     /// 1 for the first attempt.
     pub(crate) number: u32,
     pub(crate) delivery: Delivery,
-}
-
-/// Why an attempt failed, with a text for the operator.
-#[derive(Debug, thiserror::Error)]
-#[error("{0}")]
-pub enum Failure {
-    /// A later attempt may succeed.
-    Temporary(String),
-    /// The receiver is unknown, or has no key. It was deleted, unless this node is behind the log.
-    NoTarget(String),
-    /// Further attempts cannot succeed.
-    Permanent(String),
 }
 
 impl Attempt {

@@ -17,8 +17,9 @@ use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::JoinSet;
 use tokio::time::sleep_until;
 
-use crate::attempt::{Attempt, Failure};
+use crate::attempt::Attempt;
 use crate::outbox::Displaced;
+use crate::retry::Failure;
 use crate::schedule::Schedule;
 use crate::shared::Shared;
 use crate::{DeliveryState, DeliveryStatus, Receivers};

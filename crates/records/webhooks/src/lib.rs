@@ -30,7 +30,7 @@ mod turns;
 mod webhooks;
 mod writer;
 
-pub use attempt::{Failure, is_temporary};
+pub use attempt::is_temporary;
 pub use backlog::{Backlog, Waiting};
 pub use config::WebhooksConfig;
 pub use delivery::{Delivery, DeliveryState, DeliveryStatus};
@@ -40,7 +40,7 @@ pub use mirror::{CopyBatch, Mirror};
 pub use receivers::{CallbackSender, Receivers, Target};
 pub use record::Subject;
 pub use replication::{WebhookReplication, WebhookReplicationService};
-pub use retry::RetryPolicy;
+pub use retry::{Failure, RetryPolicy};
 pub use webhooks::{Webhooks, WebhooksOwner};
 
 #[cfg(test)]

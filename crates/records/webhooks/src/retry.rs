@@ -2,14 +2,24 @@
 
 use std::time::Duration;
 
-use crate::attempt::Failure;
-
 /// The longest delay between two attempts, and so the longest wait after a receiver is back.
 const MAX_DELAY: Duration = Duration::from_secs(60);
 /// How long a delivery is retried if its attempts are not limited.
 const RETRY_PERIOD: Duration = Duration::from_secs(4 * 60 * 60);
 /// The attempts of a delivery that has spent its period in the queue, or has no target. They span about a minute.
 const MIN_ATTEMPTS: u32 = 7;
+
+/// Why an attempt failed, with a text for the operator.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub enum Failure {
+    /// A later attempt may succeed.
+    Temporary(String),
+    /// The receiver is unknown, or has no key. It was deleted, unless this node is behind the log.
+    NoTarget(String),
+    /// Further attempts cannot succeed.
+    Permanent(String),
+}
 
 /// The number and timing of the attempts of a delivery.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

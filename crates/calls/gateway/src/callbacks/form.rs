@@ -57,6 +57,14 @@ pub(crate) fn field(name: &str, value: impl Display) -> (String, String) {
     (name.to_owned(), value.to_string())
 }
 
+/// The fields that name the call and its account in every status callback.
+pub(crate) fn sids(call: &CallId, signer: &Signer) -> [(String, String); 2] {
+    [
+        field("AccountSid", signer.name()),
+        field("CallSid", call.to_sid()),
+    ]
+}
+
 impl FormRequest {
     /// Asks for a document, which a caller waits for.
     pub(crate) async fn fetch(&self, kind: StepKind, callbacks: &Callbacks) -> Attempt {

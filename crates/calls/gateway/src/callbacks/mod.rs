@@ -22,7 +22,7 @@ use tokio::task::AbortHandle;
 use tracing::{Instrument as _, Span};
 
 pub(crate) use self::attempt::Page;
-pub(crate) use self::form::{Fields, FormRequest, field};
+pub(crate) use self::form::{Fields, FormRequest, field, sids};
 pub(crate) use self::queue::CallbackQueue;
 use self::rule_documents::RuleDocuments;
 

@@ -7,11 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tandem_call_log::{CallRecord, Direction};
-use tandem_model::{CallId, CountryCode, MachinePolicy, PhoneNumber, StatusEvent, VoicePolicy};
-use tandem_signing::Signer;
+use tandem_model::{CountryCode, MachinePolicy, PhoneNumber, StatusEvent, VoicePolicy};
 use tandem_twiml::{Target, rfc2822};
 
-use crate::callbacks::{Fields, FormRequest, field};
+use crate::callbacks::{Fields, FormRequest, field, sids};
 use crate::services::Services;
 
 /// Stands for a number that the call hides, as in the voice webhook.
@@ -104,13 +103,6 @@ pub(super) fn signed(
         cookies: Arc::default(),
         timeline: services.timeline(&record.id, record.sip_call_id.as_bytes()),
     }
-}
-
-pub(super) fn sids(call: &CallId, signer: &Signer) -> [(String, String); 2] {
-    [
-        field("AccountSid", signer.name()),
-        field("CallSid", call.to_sid()),
-    ]
 }
 
 /// `None` unless machine detection has a result.

@@ -1,6 +1,5 @@
 //! Twilio's status callbacks, which tell an application that a call is placed, rings, is answered or has ended.
 
-mod final_callbacks;
 mod form;
 
 use std::sync::Arc;
@@ -11,7 +10,6 @@ use tandem_dispatch::rule_after;
 use tandem_model::{DispatchRule, MachinePolicy, StatusEvent, VoicePolicy};
 use tandem_outbound::OutboundRequest;
 
-pub use self::final_callbacks::FinalCallbacks;
 pub(crate) use self::form::{number_fields, optional_fields};
 use crate::callbacks::{CallbackQueue, Fields};
 use crate::services::Services;

@@ -8,7 +8,7 @@ use tandem_catalog::{
 };
 use tandem_model::{
     Account, AccountId, AccountSpec, DispatchRule, DispatchRuleId, DispatchRuleSpec, InboundTrunk,
-    InboundTrunkSpec, MediaEncryption, NumberBlock, PhoneNumber, RoomOptions, RuleAttributes,
+    InboundTrunkSpec, MediaEncryption, NumberSearch, PhoneNumber, RoomOptions, RuleAttributes,
     RuleKind, RuleScope, Stamps, TrunkId,
 };
 
@@ -187,11 +187,10 @@ fn listed_numbers_equal_those_of_all_objects() {
                 set.starting_with(part, first).eq(starting),
                 "{part} from {first}"
             );
-            let found = ahead.clone().filter(|number| {
-                number.contains(part.trim_start_matches('+'))
-                    || NumberBlock::of(&PhoneNumber::new(number))
-                        .is_some_and(|block| block.contains(part))
-            });
+            let matches = NumberSearch(part).matcher();
+            let found = ahead
+                .clone()
+                .filter(|number| matches(&PhoneNumber::new(number)));
             assert!(set.found_by(part, first).eq(found), "{part} from {first}");
         }
     });

@@ -14,8 +14,7 @@ use tandem_tasks::{CancellationToken, lock};
 use tandem_twiml::Target;
 use tandem_webhooks::{CallbackSender, Delivery, Failure, Webhooks};
 
-use super::form;
-use crate::callbacks::{Callbacks, Fields, FormRequest};
+use crate::callbacks::{Callbacks, Fields, FormRequest, sids};
 use crate::timeline::{SpokenWords, Timeline};
 
 /// The name of these callbacks in the list of webhook events.
@@ -72,13 +71,13 @@ impl FinalCallbacks {
     }
 
     /// Keeps the order of a call's callbacks. The last one is stored at once, and only its attempt waits.
-    pub(super) fn hold_until(&self, call: &CallId, earlier_ended: CancellationToken) {
+    pub(crate) fn hold_until(&self, call: &CallId, earlier_ended: CancellationToken) {
         let mut earlier_by_call = lock(&self.earlier_by_call);
         earlier_by_call.retain(|_, ended| !ended.is_cancelled());
         earlier_by_call.insert(call.clone(), earlier_ended);
     }
 
-    pub(super) fn queue(
+    pub(crate) fn queue(
         self: &Arc<Self>,
         target: Target,
         fields: Fields,
@@ -153,7 +152,7 @@ impl FinalCallbacks {
             fields: body
                 .fields
                 .into_iter()
-                .chain(form::sids(&call, &signer))
+                .chain(sids(&call, &signer))
                 .collect(),
             call,
             traceparent: destination.traceparent,
