@@ -8,7 +8,7 @@ use super::hosts::Hosts;
 use super::promotion::authority_key;
 
 pub(super) const SECRET: &str = "5f0c8e1b7a3d49c2b6e4f1a8d7c3b9e0";
-const NEXT_SECRET: &str = "d41a7c9e2b8f4063a5c1e7d9b3f8a260";
+pub(super) const NEXT_SECRET: &str = "d41a7c9e2b8f4063a5c1e7d9b3f8a260";
 pub(super) const VOTER_SECRET: &str = "93b6e0d5c2a7481fb9d4e6a0c3f57b18";
 
 /// A cluster whose founder has these lines in the file `gateways`, and `VOTER_SECRET` in the file `voters`.
@@ -28,7 +28,7 @@ fn join(hosts: &mut Hosts, host: u8, entry: u8, secret: &str) {
     hosts.wait_until_ready(host);
 }
 
-fn change_secrets(hosts: &Hosts, lines: &str) {
+pub(super) fn change_secrets(hosts: &Hosts, lines: &str) {
     let readings = || {
         hosts
             .output(1)

@@ -1,5 +1,6 @@
 //! Nodes that join with a token or a secret: docs/operations/joining.md and docs/operations/autoscaling.md.
 
+mod break_in;
 mod gateway_rights;
 mod hosts;
 mod impostors;
