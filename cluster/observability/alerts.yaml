@@ -68,7 +68,7 @@ groups:
           description: >-
             Calls continue, and changes are refused. `tandem cluster status` names the nodes. Compare them with
             `tandem history`, then run `tandem cluster repair --keep ID`. See "Repair journals that differ" in
-            docs/operations/replicated-log.md.
+            docs/operations/recovery.md.
       # Only the leader's count is used, because a node that is cut off still counts the former voters.
       - alert: TandemVoterMissing
         expr: max by (job) (tandem_voters and tandem_is_leader == 1) % 2 == 0
@@ -78,7 +78,7 @@ groups:
           summary: Cluster {{ $labels.job }} has an even number of voters.
           description: >-
             A voter with a new disk returns as a learner. Find it with `tandem cluster status`, then run
-            `tandem cluster promote ID`. See "Replace a disk" in docs/operations/replicated-log.md.
+            `tandem cluster promote ID`. See "Replace a disk" in docs/reference/cluster.md.
       # A certificate of seven days is renewed when three and a half are left.
       - alert: TandemCertificateExpiring
         expr: tandem_certificate_expiry_timestamp_seconds - time() < 2 * 86400
@@ -106,7 +106,7 @@ groups:
           summary: The disk of {{ $labels.instance }} is full or has failed.
           description: >-
             Free space, and changes resume. After another error, replace the disk and restart the node. A voter then
-            needs `tandem cluster promote ID`. See "Replace a disk" in docs/operations/replicated-log.md.
+            needs `tandem cluster promote ID`. See "Replace a disk" in docs/reference/cluster.md.
       - alert: TandemNodeCutOff
         expr: tandem_staleness_seconds > 5
         for: 1m

@@ -30,6 +30,9 @@ const TERMS = {
   "docs/hosting/resellers": ["reseller"],
   "docs/calls/ringing": ["BLF"],
   "docs/operations/sbc": ["SBC"],
+  "docs/operations/recovery": ["lost quorum", "full disk"],
+  "docs/operations/performance": ["sizing"],
+  "docs/security/break-in": ["stolen"],
   "docs/tutorials/first-call": ["quickstart"],
   "loadtest/sipp/index": ["load test"],
 };

@@ -196,8 +196,9 @@ class Manifests(unittest.TestCase):
             self.assertEqual(constraint["labelSelector"], {"matchLabels": pod["metadata"]["labels"], "matchExpressions": [component]})
 
     def test_readme_examples(self):
-        for example in re.findall(r"```yaml\n(.*?)```", (REPOSITORY / "cluster/helm/README.md").read_text(), re.DOTALL):
-            render("eu", yaml.safe_load(example))
+        for page in "cluster/helm/README.md", "docs/reference/helm.md":
+            for example in re.findall(r"```yaml\n(.*?)```", (REPOSITORY / page).read_text(), re.DOTALL):
+                render("eu", yaml.safe_load(example))
 
     def test_values_schema_is_current(self):
         self.assertTrue(values_schema.PATH.read_text() == values_schema.generate(), f"run {values_schema.COMMAND}")

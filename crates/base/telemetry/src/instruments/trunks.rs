@@ -1,4 +1,4 @@
-//! The statistics of calls by trunk and direction. `docs/operations/trunk-metrics.md` derives ASR, NER and ACD from them.
+//! The statistics of calls by trunk and direction. `docs/reference/monitoring.md` derives ASR, NER and ACD from them.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -1,4 +1,4 @@
-//! A load generator for rooms with LiveKit's signalling. `docs/operations/performance.md` describes the method.
+//! A load generator for rooms with LiveKit's signalling. `loadtest/README.md` describes the method.
 
 mod caller;
 mod calls;
