@@ -46,7 +46,7 @@ impl Dialect for Twilio {
         let text = if is_of_messages(path) {
             "Tandem carries calls, and no SMS or MMS: send messages through a second client that keeps Twilio's URL and credentials, as docs/recipes/from-twilio.md shows"
         } else {
-            "this request is not served: docs/applications/twilio.md lists those for Calls, Recordings (as WAV), IncomingPhoneNumbers, Accounts and Usage"
+            "this request is not served: docs/reference/twilio.md lists those for Calls, Recordings (as WAV), IncomingPhoneNumbers, Accounts and Usage"
         };
         ApiError::new(Code::BadRoute, text)
     }

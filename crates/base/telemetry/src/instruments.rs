@@ -330,7 +330,7 @@ pub fn script_fault(reason: &'static str) {
     counter!(metric::SCRIPT_ERRORS, "reason" => reason).increment(1);
 }
 
-/// Counts an ended SIPREC session. `docs/applications/siprec.md` lists the outcomes.
+/// Counts an ended SIPREC session. `docs/reference/recordings.md` lists the outcomes.
 pub fn siprec_session(outcome: &'static str) {
     counter!(metric::SIPREC_SESSIONS, "outcome" => outcome).increment(1);
 }

@@ -229,7 +229,7 @@ impl<'a> Element<'a> {
         }
     }
 
-    /// Accepts attributes that need no action here. `docs/applications/twilio.md` lists them.
+    /// Accepts attributes that need no action here. `docs/reference/twilio.md` lists them.
     pub(super) fn allow(self, names: &[&'static str]) {
         for &name in names {
             self.mark(name);

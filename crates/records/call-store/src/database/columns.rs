@@ -8,7 +8,7 @@ use crate::sql::Value;
 
 type Column = (&'static str, fn(&StoredCall) -> Value);
 
-/// docs/applications/records.md describes each.
+/// docs/reference/record-tables.md describes each.
 #[rustfmt::skip]
 pub(super) const COLUMNS: [Column; 35] = [
     ("started_ns", |call| call.record.times.started.into()),
