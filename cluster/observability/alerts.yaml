@@ -285,7 +285,7 @@ groups:
           summary: Calls or requests keep causing panics at {{ $labels.instance }}.
           description: >-
             Each panic ends one call or request, and the others continue. `tandem call list --reason internal` lists the
-            calls. See "If a node has a panic" in docs/operations/upgrades.md.
+            calls. See "If a node has a panic" in docs/reference/upgrade-reference.md.
   - name: tandem-integrations
     rules:
       - alert: TandemCallersWaitForAgents
