@@ -1,4 +1,4 @@
-// Decides which trunks and applications need attention. docs/setup/console.md lists the limits for operators.
+// Decides which trunks and applications need attention. docs/reference/console.md lists the limits for operators.
 import type {Call, CallStats, CallStatsGroup, TrunkHealth} from "../api/messages";
 
 /** Fewer calls say more about their callers than about their trunk. */
