@@ -11,7 +11,7 @@ from transport import MAX_DATAGRAM_BYTES
 GRANTED = 0
 UNAUTHORIZED = 401
 QUOTA_REACHED = 486
-# The allocations of one participant, as docs/security/guests.md states them.
+# The allocations of one participant, as docs/reference/limits.md states them.
 MAX_ALLOCATIONS = 32
 
 

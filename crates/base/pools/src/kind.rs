@@ -129,7 +129,7 @@ mod tests {
     fn documented_pool_reference_is_current() {
         let path = concat!(
             env!("CARGO_MANIFEST_DIR"),
-            "/../../../docs/security/api-limits.md"
+            "/../../../docs/reference/limits.md"
         );
         let page = std::fs::read_to_string(path).unwrap();
         let table = &page[page.find("| Pool |").unwrap()..];

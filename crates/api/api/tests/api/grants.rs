@@ -520,7 +520,7 @@ async fn every_method_against_keys_for_all_projects() {
 /// Each method that the guide's table names must have the columns of its row here.
 #[test]
 fn guide_agrees_with_the_matrix() {
-    let guide = include_str!("../../../../../docs/security/roles.md");
+    let guide = include_str!("../../../../../docs/reference/key-reference.md");
     let mut checked = 0;
     for line in guide.lines().filter(|line| line.contains('✓')) {
         let cells: Vec<&str> = line.split('|').collect();
