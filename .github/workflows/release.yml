@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v0.2.0. Started by hand, it only builds. See cluster/packages/README.md.
+# Publishes a release for a tag such as v0.2.0. Started by hand, it only builds. See CONTRIBUTING.md.
 name: Release
 
 on:

@@ -5,6 +5,7 @@ mod cycles;
 mod gateway;
 mod licences;
 mod links;
+mod manual;
 mod message_sizes;
 mod names;
 mod observability;
