@@ -83,6 +83,7 @@ require (
 )
 
 // server-sdk-go 2.20.0 compiles only with LiveKit's forks, and Go ignores the replacements of a dependency.
+// See tests/upstream/livekit-go-sdk-needs-forks-of-pion.sh.
 replace (
 	github.com/pion/ice/v4 => github.com/livekit/ice/v4 v4.4.8-warp.4
 	github.com/pion/webrtc/v4 => github.com/livekit/webrtc-pion/v4 v4.2.25-warp.3

@@ -92,7 +92,7 @@ impl Transport {
         let mut response = timeout(REQUEST_TIMEOUT, fetch)
             .await
             .map_err(io::Error::from)??;
-        // rclone answers a range with 200 (findings/rclone-s3-range-status.sh). The library still checks the range itself.
+        // rclone answers a range with 200 (tests/upstream/rclone-s3-range-status.sh). The library still checks the range itself.
         if response.status() == StatusCode::OK && response.headers().contains_key(CONTENT_RANGE) {
             *response.status_mut() = StatusCode::PARTIAL_CONTENT;
         }
