@@ -15,8 +15,9 @@ const LOCAL_DIGITS: usize = 7;
 /// The most digits of a country code and an area code, which a slash may follow.
 const AREA_DIGITS: usize = 8;
 /// Spreadsheets and programs write these for a missing value.
-const PLACEHOLDERS: [&str; 12] = [
+const PLACEHOLDERS: [&str; 13] = [
     "n/a",
+    "na",
     "n.a",
     "n.a.",
     "k.a.",
@@ -161,6 +162,14 @@ fn check_cell(text: &str) -> Result<(), InvalidNumber> {
             return Err(InvalidNumber::Decimal);
         }
     }
+    // A cell's format may add blanks to the digits, and still keep the decimals.
+    let is_formatted = [".0", ".00"]
+        .iter()
+        .filter_map(|decimals| unsigned.strip_suffix(decimals))
+        .any(|whole| !whole.contains('.') && PhoneNumber::new(whole).is_plain());
+    if is_formatted {
+        return Err(InvalidNumber::Decimal);
+    }
     if lower.strip_prefix('-').is_some_and(is_digits) {
         return Err(InvalidNumber::Negative);
     }
@@ -237,7 +246,9 @@ fn check_length(number: &PhoneNumber, written: &str) -> Result<(), InvalidNumber
     if total > max {
         return Err(InvalidNumber::TooLong(digits(number.as_str()).len()));
     }
-    let has_twins = matches!(groups[..], [one, other] if one == other && one >= LOCAL_DIGITS);
+    let has_twins = [groups, written.split('-').map(count).collect()]
+        .iter()
+        .any(|parts| matches!(parts[..], [one, other] if one == other && one >= LOCAL_DIGITS));
     let has_alternative = written
         .rsplit_once('/')
         .is_some_and(|(before, _)| count(before) > AREA_DIGITS);
@@ -311,6 +322,9 @@ mod tests {
             ("493023125123.0", Decimal),
             ("+493023125123.00", Decimal),
             ("101.0", Decimal),
+            ("+49 30 23125123.0", Decimal),
+            ("5550100-5550199", Several),
+            ("NA", Placeholder),
             ("4.93023E+11", Scientific),
             ("4,93023e+11", Scientific),
             ("5E+11", Scientific),

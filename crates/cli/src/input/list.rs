@@ -131,6 +131,13 @@ mod tests {
     }
 
     #[test]
+    fn decimal_comma_is_no_separator() {
+        let error = parse("493023125123,0\r\n").expect_err("decimals");
+        assert!(error.contains("decimals"), "{error}");
+        assert_eq!(parse("100,0").expect("extensions"), ["100", "0"]);
+    }
+
+    #[test]
     fn only_an_empty_value_can_mean_no_entries() {
         for value in ["", "[]"] {
             assert!(parse(value).is_err());

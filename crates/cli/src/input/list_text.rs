@@ -31,7 +31,16 @@ fn cells(text: &str) -> Result<Vec<String>, String> {
             is_quoted ^= letter == '"';
             letter == ',' && !is_quoted
         };
-        for cell in line.split(is_separator).map(trim) {
+        let mut previous = "";
+        for cell in line.split(is_separator) {
+            if is_decimal(previous, cell) {
+                return Err(format!(
+                    "line {} has {previous},{cell}, a number with decimals: format the column as text, and save it again",
+                    index + 1
+                ));
+            }
+            previous = cell;
+            let cell = trim(cell);
             let inner = cell
                 .strip_prefix('"')
                 .and_then(|rest| rest.strip_suffix('"'));
@@ -46,6 +55,13 @@ fn cells(text: &str) -> Result<Vec<String>, String> {
         }
     }
     Ok(cells)
+}
+
+/// Whether the comma between two cells is that of `493023125123,0`. After an extension, 0 may be the operator's.
+fn is_decimal(whole: &str, fraction: &str) -> bool {
+    const MIN_DIGITS: usize = 7;
+    matches!(fraction.trim_end(), "0" | "00")
+        && whole.bytes().filter(u8::is_ascii_digit).count() >= MIN_DIGITS
 }
 
 /// Files that `cat` has joined keep the byte order mark of each.

@@ -205,7 +205,11 @@ impl Dispatcher {
         Incident::new(Check::WebhookFailing, &delivery.receiver)
             .in_project(delivery.project_id())
             .report(&format!("webhook {} fails", delivery.receiver), &result);
-        let retries = self.shared.config.retries;
+        let mut retries = self.shared.config.retries;
+        // A status callback has its own limit, in the fragment of its URL.
+        if delivery.callback.is_some() {
+            retries.attempts = None;
+        }
         let pending_for = receiver.schedule.pending_for(sequence, now);
         let delay = result
             .as_ref()

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use tandem_api_base::ApiError;
 use tandem_api_base::messages::from_wire::Reader;
 use tandem_api_base::messages::from_wire::lists::{
-    check_destinations, check_not_emptied, check_rule_lists, check_trunk_lists, clean_patterns,
-    clean_prefixes, clear_any,
+    check_not_emptied, check_rule_lists, check_trunk_lists, check_written_destinations,
+    clean_patterns, clean_prefixes, clear_any,
 };
 use tandem_api_base::messages::webhook::webhook_spec;
 use tandem_catalog::{Object, ObjectId};
@@ -56,6 +56,10 @@ pub(super) fn object(
                 let mut patterns = &[][..];
                 if let Some(Object::InboundTrunk(stored)) = stored {
                     check_trunk_lists(&trunk, &stored.spec, options.idle)?;
+                    check_written_destinations(
+                        trunk.limits.as_ref(),
+                        stored.spec.options.as_deref(),
+                    )?;
                     patterns = stored
                         .spec
                         .options
@@ -70,7 +74,10 @@ pub(super) fn object(
             }
             (ObjectId::OutboundTrunk(id), Some(Kind::OutboundTrunk(trunk)), options, None) => {
                 if let Some(Object::OutboundTrunk(stored)) = stored {
-                    check_destinations(trunk.limits.as_ref(), stored.spec.options.as_deref())?;
+                    check_written_destinations(
+                        trunk.limits.as_ref(),
+                        stored.spec.options.as_deref(),
+                    )?;
                 }
                 let mut spec = reader.outbound_trunk(trunk)?;
                 let options = options.unwrap_or_default();

@@ -457,7 +457,13 @@ pub(super) fn number(field: &'static str, name: &str, text: &str) -> Result<Phon
             "{name} should be a phone number or SIP user, not a full SIP URI"
         )));
     }
-    PhoneNumber::read(text).map_err(|fault| refused(format!("{field}: {fault}")))
+    let number = PhoneNumber::read(text).map_err(|fault| refused(format!("{field}: {fault}")))?;
+    if tandem_model::NumberBlock::of(&number).is_some() {
+        return Err(refused(format!(
+            "{field}: it is a prefix or a range: write one number"
+        )));
+    }
+    Ok(number)
 }
 
 fn check_dtmf(keys: &str) -> Result<(), ApiError> {

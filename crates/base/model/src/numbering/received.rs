@@ -89,7 +89,10 @@ impl ReceivedFormat<'_> {
             return Some(abroad.into_owned());
         }
         let home = home?;
-        let national = digits.strip_prefix(home.national_prefix)?;
+        // `00*` means all foreign numbers, which is no prefix in E.164.
+        let national = digits
+            .strip_prefix(home.national_prefix)
+            .filter(|_| !digits.starts_with("00"))?;
         // Fewer digits may be a short code of a PBX, such as 1234*.
         (digits.starts_with('0') || (!home.national_prefix.is_empty() && digits.len() > 4))
             .then(|| format!("+{}{national}", home.code))
@@ -115,6 +118,12 @@ impl PhoneNumber {
             self.as_str().as_bytes(),
             [b'0'..=b'9', ..] | [b'+', b'0', ..]
         )
+    }
+
+    /// Whether the number has the 0 of national calls behind its country code.
+    #[must_use]
+    pub fn has_national_prefix(&self) -> bool {
+        has_national_prefix(self.as_str())
     }
 
     /// Whether this is a SIP user, or has at most six digits, so that it has a meaning only at one PBX or provider.

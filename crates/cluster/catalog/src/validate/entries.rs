@@ -5,8 +5,9 @@
 
 use std::cell::LazyCell;
 
+use tandem_model::list_entry::{is_anonymous, is_withheld};
 use tandem_model::{
-    InboundTrunk, NumberBlock, PhoneNumber, Project, ReceivedFormat, missing_numbers,
+    InboundTrunk, InvalidNumber, NumberBlock, PhoneNumber, Project, ReceivedFormat, missing_numbers,
 };
 
 use crate::stored_lists::{rule_format, rule_trunks};
@@ -14,6 +15,8 @@ use crate::{Object, ProjectCatalog, Refusal};
 
 /// Fewer digits before a `*` may be a short code of a PBX.
 const MIN_PREFIX_DIGITS: usize = 5;
+/// Fewer digits may be a local number, which a carrier sends as it is.
+const MIN_NATIONAL_DIGITS: usize = 9;
 
 /// The meaning of a list's entries.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -88,11 +91,10 @@ pub(crate) fn check(
                 && entry.may_be_national()
                 && after.accounts().by_number(entry.as_str()).is_none();
             let fault = fault(list.role, entry).or_else(|| {
-                let number = international_form(is_national.then(|| *format)?, entry)?;
-                Some(format!(
-                    "it is a national number, but the trunks have no common number_country: write {}, and set number_country if the carrier sends national numbers",
-                    number.as_str()
-                ))
+                if list.role == Role::Callers && entry.is_plain() && entry.has_national_prefix() {
+                    return Some(InvalidNumber::NationalPrefix.to_string());
+                }
+                national_fault(is_national.then(|| *format)?, entry)
             });
             if let Some(fault) = fault {
                 return Err(Refusal::invalid(
@@ -142,6 +144,11 @@ pub fn number_warnings(object: &Object, catalog: &ProjectCatalog) -> Vec<String>
 pub(crate) fn check_reservations(added: &[&PhoneNumber]) -> Result<(), Refusal> {
     let text = added.iter().find_map(|entry| {
         let fault = fault(Role::Called, entry).or_else(|| {
+            if is_anonymous(entry.as_str()) {
+                return Some(
+                    "it stands for callers who withhold their number: remove it".to_owned(),
+                );
+            }
             (entry.normalized().starts_with("+0") && !entry.is_extension())
                 .then(|| "it is a national number: write + and its country code".to_owned())
         })?;
@@ -185,6 +192,25 @@ fn fault(role: Role, entry: &PhoneNumber) -> Option<String> {
     });
     (role == Role::Callers || is_meant_as_prefix || text.starts_with('+')).then(|| {
         "a prefix has + and a country code, and one * at its end: write it like +1900*".to_owned()
+    })
+}
+
+/// The fault of a caller that no trunk's country has given a `+`.
+fn national_fault(format: ReceivedFormat<'_>, entry: &PhoneNumber) -> Option<String> {
+    if let Some(number) = international_form(format, entry) {
+        return Some(format!(
+            "it is a national number, but the trunks have no common number_country: write {}, and set number_country if the carrier sends national numbers",
+            number.as_str()
+        ));
+    }
+    let text = entry.as_str();
+    let is_unknown = format.country.is_some()
+        && text.len() >= MIN_NATIONAL_DIGITS
+        && text.bytes().all(|octet| octet.is_ascii_digit())
+        && !is_withheld(text)
+        && !entry.fits_numbering_plan();
+    is_unknown.then(|| {
+        "it is neither international nor a number of the trunks' country, and may have lost a leading 0: write it with + and its country code".to_owned()
     })
 }
 

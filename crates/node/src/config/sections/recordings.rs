@@ -61,7 +61,10 @@ pub struct Recordings {
     /// The URL under which clients reach the HTTP port, for links to recordings; by default its address.
     #[serde(deserialize_with = "public_url")]
     pub public_url: Option<String>,
-    /// PEM file with private CAs of buckets, and of WebSockets that receive tracks. They are trusted beside the public ones.
+    /// PEM file with the only CAs that may sign the certificates of buckets, and of WebSockets that receive tracks.
+    #[schemars(length(min = 1))]
+    pub ca: Option<PathBuf>,
+    /// PEM file with private CAs that are trusted beside the public ones, or those in `ca`.
     #[schemars(length(min = 1))]
     pub extra_ca: Option<PathBuf>,
     /// A bucket that ended recordings move to.
@@ -72,7 +75,7 @@ impl Recordings {
     /// Returns the section in the form that the API takes. Buckets of API clients may be in `networks`.
     ///
     /// # Errors
-    /// The file `extra_ca` is unusable.
+    /// A file with CAs is unusable.
     pub fn to_api(
         &self,
         node: &Node,
@@ -106,7 +109,7 @@ impl Recordings {
     }
 
     pub(crate) fn cas(&self) -> anyhow::Result<TrustedCas> {
-        trusted_cas("recordings", None, self.extra_ca.as_deref())
+        trusted_cas("recordings", self.ca.as_deref(), self.extra_ca.as_deref())
     }
 }
 

@@ -51,7 +51,10 @@ pub struct LiveKit {
     /// The URL that its clients use, such as `wss://livekit.example.com`.
     #[serde(deserialize_with = "server_url")]
     pub url: String,
-    /// PEM file with private CAs that are trusted beside the public ones.
+    /// PEM file with the only CAs that may sign the certificates of the server.
+    #[schemars(length(min = 1))]
+    pub ca: Option<PathBuf>,
+    /// PEM file with private CAs that are trusted beside the public ones, or those in `ca`.
     #[schemars(length(min = 1))]
     pub extra_ca: Option<PathBuf>,
     /// One of the server's API keys.
@@ -80,9 +83,13 @@ impl LiveKit {
     /// The CAs that may sign the server's certificate.
     ///
     /// # Errors
-    /// The file `extra_ca` is unusable.
+    /// A file with CAs is unusable.
     pub fn cas(&self) -> anyhow::Result<TrustedCas> {
-        trusted_cas("rooms.livekit", None, self.extra_ca.as_deref())
+        trusted_cas(
+            "rooms.livekit",
+            self.ca.as_deref(),
+            self.extra_ca.as_deref(),
+        )
     }
 }
 

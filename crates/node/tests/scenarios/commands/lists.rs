@@ -410,6 +410,32 @@ fn emptied_list_of_a_file_is_refused() {
 }
 
 #[test]
+fn missing_limits_of_a_file_open_no_destination() {
+    let user = User::new();
+    let mut trunk = json!({"name": "out", "address": "127.0.0.1:9", "numbers": ["+4930111222"]});
+    user.write("open.json", &json!({"outbound_trunks": [trunk]}));
+    trunk["limits"] = json!({"allowed_destinations": ["DE"]});
+    user.write("limited.json", &json!({"outbound_trunks": [trunk]}));
+    user.run("apply -f limited.json");
+    assert!(refusal(&user, "apply -f open.json").contains("lost its last entry"));
+}
+
+#[test]
+fn callers_that_would_get_through_are_refused() {
+    let user = User::new();
+    user.run("trunk in create --name main --numbers +4930111222 --number-country DE");
+    for (caller, cause) in [
+        ("1713920012", "lost a leading 0"),
+        ("+4901713920012", "+4901713920012"),
+        ("00*", "a prefix has +"),
+    ] {
+        let line = format!("rule create --name spam --room none --callers {caller}");
+        let error = refusal(&user, &line);
+        assert!(error.contains(cause), "{error}");
+    }
+}
+
+#[test]
 fn emptied_lists_of_a_key_stay_closed() {
     let user = User::new();
     user.run("trunk out create --name out --numbers +4930111 --address 127.0.0.1:9");

@@ -85,6 +85,20 @@ fn malformed(problem: &str) -> StoreError {
     ))
 }
 
+/// Where the hosts of a URL begin. A password may have a `?` or a `/`, and an option an `@`.
+fn hosts_offset(url: &str) -> usize {
+    let start = url.find("://").map_or(0, |scheme| scheme + "://".len());
+    let is_option = |before: &str| {
+        before
+            .split_once('?')
+            .is_some_and(|(place, query)| place.contains('/') && query.contains('='))
+    };
+    match url[start..].split_once('@') {
+        Some((login, _)) if !is_option(login) => start + login.len() + 1,
+        Some(_) | None => start,
+    }
+}
+
 /// The last value of each of [`OWN_OPTIONS`].
 #[derive(Default)]
 struct OwnOptions(BTreeMap<String, String>);
@@ -92,13 +106,12 @@ struct OwnOptions(BTreeMap<String, String>);
 impl OwnOptions {
     /// Returns the URL without them.
     fn take_from_url(&mut self, url: &str) -> String {
-        // A password may have a `?`.
-        let hosts_at = url.find('@').unwrap_or(0);
-        let Some((_, query)) = url[hosts_at..].split_once('?') else {
+        let hosts_at = hosts_offset(url);
+        let Some((place, query)) = url[hosts_at..].split_once('?') else {
             return url.to_owned();
         };
         let decode = |text| percent_decode_str(text).decode_utf8_lossy();
-        let others: Vec<_> = query
+        let mut others: Vec<_> = query
             .split('&')
             .filter(|pair| {
                 !pair
@@ -106,7 +119,21 @@ impl OwnOptions {
                     .is_some_and(|(name, value)| self.take(&decode(name), &decode(value)))
             })
             .collect();
-        url[..url.len() - query.len()].to_owned() + &others.join("&")
+        let (mut hosts, path) = place.split_at(place.find('/').unwrap_or(place.len()));
+        // The library would add this port to the default one of the host.
+        let with_port;
+        if let Some(port) = others.iter().find_map(|pair| pair.strip_prefix("port="))
+            && !hosts.is_empty()
+            && !hosts.contains(',')
+        {
+            let end = hosts.rfind(':').filter(|_| !hosts.ends_with(']'));
+            with_port = format!("{}:{port}", &hosts[..end.unwrap_or(hosts.len())]);
+            hosts = &with_port;
+            others.retain(|pair| !pair.starts_with("port="));
+        }
+        // The library ends the user's name at the first `@`, wherever that is.
+        let query = others.join("&").replace('@', "%40");
+        format!("{}{hosts}{path}?{query}", &url[..hosts_at])
     }
 
     /// Returns the list without them.
@@ -263,6 +290,17 @@ mod tests {
             let url: PostgresUrl = text.parse().expect(text);
             assert_eq!(url.tls.mode, SslMode::Prefer);
             assert_eq!(url.config.get_password(), Some(password.as_bytes()));
+        }
+    }
+
+    #[test]
+    fn user_and_port_may_be_options() {
+        for host in ["h", "h:1", "[::1]"] {
+            let text = format!("postgres://{host}/d?user=u@s&port=5433&sslmode=verify-full");
+            let url: PostgresUrl = text.parse().expect(host);
+            assert_eq!(url.tls.mode, SslMode::VerifyFull);
+            assert_eq!(url.config.get_user(), Some("u@s"));
+            assert_eq!(url.config.get_ports(), [5433]);
         }
     }
 

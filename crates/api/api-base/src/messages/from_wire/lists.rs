@@ -188,6 +188,17 @@ pub fn check_destinations(
     })
 }
 
+/// Like [`check_destinations`], for a routing file, in which missing limits are removed.
+///
+/// # Errors
+/// As [`check_not_emptied`].
+pub fn check_written_destinations(
+    limits: Option<&wire::SipUsageLimits>,
+    stored: Option<&TrunkOptions>,
+) -> Result<(), FieldError> {
+    check_destinations(Some(&limits.cloned().unwrap_or_default()), stored)
+}
+
 /// Like [`check_trunk_lists`], for a rule.
 ///
 /// # Errors
