@@ -103,9 +103,10 @@ impl RoutingCounter {
         if let Some(call) = self.counted(record, is_identified) {
             call.send(RoutingEvent::Began, sink);
             self.calls.insert(record.id.clone(), call);
-        } else if let Some(trunk) = record.trunk() {
+        } else if record.trunk().is_some() {
             let event = RoutingEvent::UnknownSource;
-            sink.count_routing(self.at_trunk(record.id.project(), trunk, event, record));
+            let route = matched_route(record);
+            sink.count_routing(self.unfollowed(record.id.project(), route, event, record));
         }
     }
 
@@ -137,14 +138,15 @@ impl RoutingCounter {
             return;
         };
         let event = RoutingEvent::Unmatched(reason);
-        sink.count_routing(self.at_trunk(*project, trunk, event, record));
+        let route = vec![ObjectKey::new(trunk.as_str())];
+        sink.count_routing(self.unfollowed(*project, route, event, record));
     }
 
-    /// The count of an inbound call that is not followed beyond its trunk.
-    fn at_trunk(
+    /// The count of an inbound call that is not followed.
+    fn unfollowed(
         &self,
         project: ProjectId,
-        trunk: &TrunkId,
+        route: Vec<ObjectKey>,
         event: RoutingEvent,
         record: &CallRecord,
     ) -> RoutingCount {
@@ -157,7 +159,7 @@ impl RoutingCounter {
                 revision: self.revision,
                 known_since: Revision::ZERO,
                 event,
-                route: vec![ObjectKey::new(trunk.as_str())],
+                route,
             },
         }
     }

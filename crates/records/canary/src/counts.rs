@@ -46,22 +46,24 @@ impl Counts {
     pub const LATEST: Duration = Duration::from_mins(2);
 }
 
-/// The inbound trunks that have admitted more calls of unknown sources than of known ones since `revision`.
-pub(crate) fn flooded_trunks(counts: &Counts, revision: Revision) -> BTreeSet<&ObjectKey> {
+/// The rules that have matched clearly more calls of unknown sources than of known ones since `revision`.
+pub(crate) fn flooded_rules(counts: &Counts, revision: Revision) -> BTreeSet<&ObjectKey> {
+    // A few calls overload nothing, and must not hide a fault.
+    const MIN_EXCESS: i128 = 10;
     let mut excess = BTreeMap::<_, i128>::new();
     for Count { key, calls, .. } in &counts.after {
         let is_admitted = matches!(key.event, RoutingEvent::Began | RoutingEvent::UnknownSource);
-        if let Some(trunk) = key.route.first()
+        if let Some(rule) = key.route.last()
             && is_admitted
             && !key.is_outbound
             && key.revision >= revision
         {
             let is_known = key.event == RoutingEvent::Began && key.known_since < revision;
             let calls = i128::from(*calls);
-            *excess.entry(trunk).or_default() += if is_known { -calls } else { calls };
+            *excess.entry(rule).or_default() += if is_known { -calls } else { calls };
         }
     }
-    excess.retain(|_, calls| *calls > 0);
+    excess.retain(|_, calls| *calls >= MIN_EXCESS);
     excess.into_keys().collect()
 }
 

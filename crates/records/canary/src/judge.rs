@@ -10,7 +10,7 @@ use tandem_model::{
 };
 
 use crate::comparison::{Comparison, Finding, MISSING_AGENT, Traffic};
-use crate::counts::{Counts, Periods, flooded_trunks};
+use crate::counts::{Counts, Periods, flooded_rules};
 use crate::subject::{MEDIA, Subject, is_failure_of_rule};
 use crate::unmatched::Forecast;
 use crate::{Doubt, GuardedRevision, Judgement, Verdict};
@@ -50,7 +50,7 @@ pub fn judge(
     let calls = Calls {
         by_object: all.group_by(|key| &key.route),
         all,
-        flooded: flooded_trunks(counts, guarded.revision),
+        flooded: flooded_rules(counts, guarded.revision),
         subjects: &subjects,
         catalog,
         forecast: Forecast {
@@ -233,8 +233,8 @@ impl<'a> Calls<'a> {
                 .counts
                 .after
                 .iter()
-                .filter_map(|count| count.key.route.first())
-                .any(|trunk| self.flooded.contains(trunk))
+                .flat_map(|count| &count.key.route)
+                .any(|object| self.flooded.contains(object))
     }
 
     /// Whether a symptom has also risen among untouched calls other than the `affected` ones.

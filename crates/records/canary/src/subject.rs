@@ -179,7 +179,11 @@ impl Subject {
         let takes_other_calls = before.scope != after.scope;
         self.own_causes = causes([
             (true, Cause::Application),
-            (has_new_media || takes_other_calls, Cause::Media),
+            // A target that requires encryption refuses a call before it has left this rule.
+            (
+                has_new_media || takes_other_calls || has_new_exits,
+                Cause::Media,
+            ),
             (has_new_exits, Cause::Carrier),
         ]);
         if has_new_exits {

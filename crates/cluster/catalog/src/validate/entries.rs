@@ -91,7 +91,10 @@ pub(crate) fn check(
                 && entry.may_be_national()
                 && after.accounts().by_number(entry.as_str()).is_none();
             let fault = fault(list.role, entry).or_else(|| {
-                if list.role == Role::Callers && entry.is_plain() && entry.has_national_prefix() {
+                if list.role == Role::Callers
+                    && !entry.is_extension()
+                    && entry.has_national_prefix()
+                {
                     return Some(InvalidNumber::NationalPrefix.to_string());
                 }
                 national_fault(is_national.then(|| *format)?, entry)

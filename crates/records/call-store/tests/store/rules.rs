@@ -210,7 +210,7 @@ async fn only_known_sources_are_counted(node: Node) {
         expected([
             ("in 1 0 began trunk menu", 2),
             ("in 1 1 began trunk menu", 1),
-            ("in 1 0 unknown-source trunk", 2),
+            ("in 1 0 unknown-source trunk menu", 2),
             ("in 1 0 unmatched:source-not-allowed trunk", 1),
         ])
     );

@@ -260,7 +260,8 @@ fn full_workers_give_no_verdict() {
 #[test]
 fn flood_that_overloads_the_application_undoes_nothing() {
     let overloaded = main_rule().failing(1.0, ReasonCode::VoiceUrlFailed, 0, AFTER);
-    let unconfirmed = Calls::new(&[CARRIER], 100.0, AFTER).counted_as(RoutingEvent::UnknownSource);
+    let unconfirmed =
+        Calls::new(&["open trunk", MAIN], 100.0, AFTER).counted_as(RoutingEvent::UnknownSource);
     let mut confirmed = Calls::new(&[CARRIER, MAIN], 100.0, AFTER);
     confirmed.known_since = GUARDED;
     for flood in [unconfirmed, confirmed] {
@@ -270,8 +271,23 @@ fn flood_that_overloads_the_application_undoes_nothing() {
 }
 
 #[test]
+fn few_unknown_calls_hide_no_fault() {
+    let reason = ReasonCode::VoiceUrlFailed;
+    let few = Calls::new(&["open trunk", MAIN], 2.0, AFTER).counted_as(RoutingEvent::UnknownSource);
+    let traffic = [main_rule().failing(1.0, reason, 0, AFTER), few];
+    assert_undone(changes::of_rule, &traffic, 30, reason);
+}
+
+#[test]
+fn share_that_requires_encryption_is_undone() {
+    let reason = ReasonCode::NoCommonCrypto;
+    let traffic = [main_rule().failing(0.2, reason, 0, AFTER)];
+    assert_undone(changes::new_share, &traffic, 60, reason);
+}
+
+#[test]
 fn flood_hides_no_missing_agent() {
-    let flood = Calls::new(&[CARRIER], 100.0, AFTER).counted_as(RoutingEvent::UnknownSource);
+    let flood = Calls::new(&[CARRIER, MAIN], 100.0, AFTER).counted_as(RoutingEvent::UnknownSource);
     let traffic = [main_rule().waiting(180, AFTER), flood];
     let (_, judgement) = run(changes::of_rule(), &traffic, -600..120, 0);
     assert_eq!(judgement.verdict, Verdict::Worse);
