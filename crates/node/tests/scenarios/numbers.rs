@@ -61,7 +61,7 @@ fn wrong_country_and_misplaced_block_are_refused() {
     let folder = tempfile::tempdir().expect("a folder");
     reserve_rtp_ports(folder.path(), 8);
     let node = serve_with(folder.path(), "");
-    let rule = json!({"numbers": ["+4930*"], "rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
+    let rule = json!({"numbers": ["+49*30"], "rule": {"dispatchRuleDirect": {"roomName": "desk"}}});
     let trunk = json!({"numbers": ["+4930*"], "number_country": "Germany"});
     for (method, request, field) in [
         (

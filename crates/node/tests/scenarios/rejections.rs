@@ -128,7 +128,7 @@ impl Site {
                     self.edit(object, |item| push(&mut item[field], json!(values[0])))
                 }
                 ["move", _, _, _, from, "to", to, ..] => self.edit(object, |item| {
-                    item[to] = std::mem::replace(&mut item[from], json!([]))
+                    item[to] = std::mem::replace(&mut item[from], json!(values))
                 }),
                 ["set", "media.encryption", .., value] => self.edit(object, |item| {
                     item["media"]["encryption"] = json!(value.to_uppercase())

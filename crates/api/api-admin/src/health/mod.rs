@@ -13,6 +13,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tandem_api_base::auth::Grant;
+use tandem_api_base::commands::Commands;
 use tandem_api_base::context::Context;
 use tandem_api_base::forward::Forwarder;
 use tandem_api_base::messages::to_wire::timestamp;
@@ -39,6 +40,7 @@ const MAX_REUSE: Duration = Duration::from_mins(5);
 #[derive(Clone)]
 pub struct HealthChecks {
     plane: ControlPlane,
+    commands: Commands,
     cluster: ClusterService,
     diagnosis: DiagnosisService,
     outbound: Arc<Outbound>,
@@ -59,6 +61,7 @@ impl HealthChecks {
     pub fn new(handles: &Handles, node: NodeDiagnosis) -> Self {
         Self {
             plane: handles.plane.clone(),
+            commands: handles.commands.clone(),
             cluster: ClusterService::new(handles),
             diagnosis: DiagnosisService::new(handles, node),
             outbound: Arc::clone(&handles.outbound),
@@ -127,7 +130,7 @@ impl HealthChecks {
         context: &Context,
         request: wire::AcknowledgeLossesRequest,
     ) -> Outcome<wire::AcknowledgeLossesResponse> {
-        context.caller.check(Grant::Operate)?;
+        self.commands.check_operator(&context.caller)?;
         check_default(&context.caller)?;
         let min_age = Duration::from_secs(request.min_age_seconds.into());
         let here = tandem_health::acknowledge_losses(loss_check(&request.check)?, min_age);

@@ -318,7 +318,7 @@ impl<'a> Comparison<'a> {
         let mut failed = self.describe(Mismatch::Caller);
         failed.text += ", which is a list of callers but has the called number";
         failed.remedy = format!(
-            "move the values of {} to numbers of {}",
+            "move the values of {0} to numbers and write [\"any\"] in {0} of {1}",
             failed.field, self.subject
         );
         failed

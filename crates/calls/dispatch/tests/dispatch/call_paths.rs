@@ -9,9 +9,10 @@ use tandem_dispatch::{
     RuleLinks, policy_tests,
 };
 use tandem_model::{
-    Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, Expectation, MediaEncryption,
-    PhoneNumber, PinTag, PolicyTest, Residency, RoomOptions, RuleExit, RuleHop, RuleKind,
-    RuleOptions, RuleScope, Sealed, SealedPin, Stamps, Timestamp,
+    Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, Expectation, InboundTrunk,
+    InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, PolicyTest, Residency, RoomOptions,
+    RuleExit, RuleHop, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, Stamps, Timestamp,
+    TrunkId,
 };
 
 const NUMBER: &str = "+4930100";
@@ -208,7 +209,21 @@ fn cause_names_a_missing_key_and_voicemail() {
 #[test]
 fn remedy_skips_a_rule_that_rejects() {
     let remedy = |attributes| {
+        let trunk = InboundTrunk {
+            id: TrunkId::from_random(1),
+            stamps: Stamps::default(),
+            spec: InboundTrunkSpec {
+                numbers: vec![PhoneNumber::new("+49301*")],
+                ..InboundTrunkSpec::default()
+            },
+        };
         let routing = routing([rule("main", attributes)]);
+        let draft = Draft {
+            put: vec![Object::InboundTrunk(Arc::new(trunk))],
+            ..Draft::default()
+        };
+        let planned = plan(routing.catalog(), &draft, Timestamp::default()).expect("valid");
+        let routing = routing.with_catalog(planned.catalog);
         let other = Attempt {
             called: "+4930101",
             ..call()
@@ -216,7 +231,8 @@ fn remedy_skips_a_rule_that_rejects() {
         let routed = routing.route(&other, &CallPathInput::default(), |_| true);
         routing.explain(&other, &routed).remedy
     };
-    assert!(remedy(&[]).contains("SDR_main"));
+    let usual = remedy(&[]);
+    assert!(usual.contains("SDR_main"), "{usual}");
     let remedy = remedy(&[("route.refuse", "486")]);
     assert!(remedy.starts_with("Create a dispatch rule"), "{remedy}");
 }

@@ -85,7 +85,7 @@ const WRITTEN: &[(&str, &str, &str)] = &[
     (
         "TransferSIPParticipantRequest.transfer_to",
         "TransferSIPParticipant",
-        r#"{"room_name": "r", "participant_identity": "a", "transfer_to": $}"#,
+        r#"{"room_name": "meeting", "participant_identity": "a", "transfer_to": $}"#,
     ),
     (
         "TrunkOptions.allowed_callers",

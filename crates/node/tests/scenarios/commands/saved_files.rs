@@ -39,7 +39,7 @@ fn mark_is_no_part_of_a_pin() {
     user.run("trunk in create --numbers +4930222");
     user.run("apply -f routing.json");
 
-    let call = user.run_json("explain --from +4930111 --to +4930222 --pin 0123");
+    let call = user.run_json("explain --from +4930111 --to +4930222 --source 127.0.0.1 --pin 0123");
     assert_eq!(call["room_name"], "board");
 }
 
