@@ -13,7 +13,7 @@ import {Loaded, Missing} from "../ui/feedback";
 import {count, number} from "../ui/format";
 import {finish} from "./draft";
 import {toEditable, withEmptied, withFilters} from "./filters";
-import type {Kind} from "./kinds";
+import {ACCOUNT, DISPATCH_RULE, INBOUND_TRUNK, OUTBOUND_TRUNK, type Kind} from "./kinds";
 import {loadObject} from "./objects";
 import {rebase} from "./rebase";
 
@@ -58,19 +58,27 @@ async function merged(
   return {object: withFilters(kind, object), conflicts, revision, isMerged: true};
 }
 
+const nameTaken = ({label, settings}: Kind) =>
+  new Error(`Another ${label} has this ${settings[0].name}. Choose another, or edit the existing one.`);
+
+/** Comes before the plan, which would judge a new object as a change of the old one, and reject its empty lists. */
+async function checkNameIsFree(kind: Kind, object: CatalogObject) {
+  const text = object[kind.name]?.[kind.settings[0].name];
+  if (!text || ![ACCOUNT, INBOUND_TRUNK, OUTBOUND_TRUNK, DISPATCH_RULE].includes(kind)) return;
+  const {matches} = await admin("ResolveName", {text: String(text), kinds: [kind.name]});
+  if (matches.length > 0) throw nameTaken(kind);
+}
+
 /** Plans the user's changes on top of the present state. There is no plan while a conflict lacks its choice. */
 export const review = (edit: Edit, choices: Choices) =>
   untilCurrent(async () => {
     const {kind, id} = edit;
     const {object, revision, ...merge} = await merged(edit, choices);
+    if (!id) await checkNameIsFree(kind, object);
     const draft = {objects: [object]};
     const plan = areResolved(merge.conflicts, choices) ? await dryRun("Apply", {draft}) : undefined;
     // Apply finds objects by name, so a new object would silently replace an old one.
-    if (!id && plan?.changes[0]?.action !== "create") {
-      throw new Error(
-        `Another ${kind.label} has this ${kind.settings[0].name}. Choose another, or edit the existing one.`,
-      );
-    }
+    if (!id && plan?.changes[0]?.action !== "create") throw nameTaken(kind);
     if (id && plan && (await changesOf(edit, revision, plan.revision)).length > 0)
       throw new ApiError("aborted", "The object has changed again.");
     return {...merge, choices, draft, plan};
