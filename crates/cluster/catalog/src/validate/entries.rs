@@ -181,7 +181,9 @@ fn text(field: &str, entry: &PhoneNumber, fault: &str) -> String {
 fn fault(role: Role, entry: &PhoneNumber) -> Option<String> {
     let text = entry.as_str();
     if role == Role::CallerIds {
-        return PhoneNumber::read(text).err().map(|fault| fault.to_string());
+        // LiveKit's outbound trunks have `*` if each call names its own number.
+        let fault = PhoneNumber::read(text).err().filter(|_| text != "*");
+        return fault.map(|fault| fault.to_string());
     }
     if let Err(fault) = PhoneNumber::read_entry(text) {
         return Some(fault.to_string());
