@@ -8,6 +8,7 @@ from agents.workers import AGENT_NAME, worker_environment
 from cas import Pebble
 from echo_agents import PYTHON, WORKER_START_SECONDS
 from internet import DOMAIN, OUTSIDE_IP, simulated_internet
+from kit.api import admin_token
 from kit import ROOT
 from kit.resources import program
 from kit.wait import until
@@ -65,7 +66,9 @@ def only_announced_ports_are_public():
         assert sorted(ports - {CLUSTER_PORT}) == PUBLIC_TCP_PORTS, listeners
         assert ", ".join(map(str, PUBLIC_TCP_PORTS)) in banner, f"the banner lacks one of {PUBLIC_TCP_PORTS}"
         assert status_from_outside(node, "/healthz") == 200
-        assert status_from_outside(node, "/metrics") == 404
+        assert status_from_outside(node, "/metrics") == 401
+        # The metrics have a port of their own, so not even an admin gets them here.
+        assert status_from_outside(node, "/metrics", {"Authorization": f"Bearer {admin_token(node.key)}"}) == 404
 
         node.kill()
         with node.inside():
@@ -135,10 +138,10 @@ def records(node):
     return node.trunks(), node.insist("SIP/ListSIPDispatchRule", dict)["items"], [call["sip_call_id"] for call in node.calls("ended")]
 
 
-def status_from_outside(node, path):
+def status_from_outside(node, path, headers=None):
     with contextlib.closing(http.client.HTTPConnection(DOMAIN)) as connection:
         connection.sock = node.connect(HTTPS_PORT)
-        connection.request("GET", path)
+        connection.request("GET", path, headers=headers or {})
         return connection.getresponse().status
 
 
