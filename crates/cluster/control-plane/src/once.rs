@@ -212,7 +212,7 @@ fn is_drafted(vault: &Vault, draft: &Draft, recorded: &Envelope) -> bool {
                 take_secret(vault, &mut wanted) == take_secret(vault, &mut recorded)
                     && wanted.same_settings(&recorded)
             }
-            (None, Some(Object::DispatchRule(rule))) => leads_to_drafted_rule(&rule, draft),
+            (None, Some(Object::DispatchRule(rule))) => may_follow_draft(&rule, draft),
             (wanted, recorded) => wanted.is_none() && recorded.is_none(),
         }
     };
@@ -220,7 +220,7 @@ fn is_drafted(vault: &Vault, draft: &Draft, recorded: &Envelope) -> bool {
 }
 
 /// Such a rule changes with the name of its target or of an account, although the draft does not have it.
-fn leads_to_drafted_rule(rule: &DispatchRule, draft: &Draft) -> bool {
+fn may_follow_draft(rule: &DispatchRule, draft: &Draft) -> bool {
     let has_account = draft.put.iter().any(|object| object.as_account().is_some());
     if has_account && rung_accounts(rule).next().is_some() {
         return true;

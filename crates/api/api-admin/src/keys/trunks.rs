@@ -1,8 +1,9 @@
 //! Finds the trunks that a key is limited to. Calls are compared by id, so a name must not be stored.
 
 use tandem_api_base::ApiError;
+use tandem_api_base::messages::from_wire::lists::clear_any;
 use tandem_catalog::{NamedKind, ProjectCatalog};
-use tandem_model::list_entry::{ANY, NONE};
+use tandem_model::list_entry::NONE;
 use tandem_model::{ACCOUNTS_TRUNK, RouteSet, TrunkId};
 
 const FIELD: &str = "limits.allowed_trunks";
@@ -10,9 +11,7 @@ const KINDS: [NamedKind; 2] = [NamedKind::OutboundTrunk, NamedKind::RouteSet];
 
 /// Replaces names by ids.
 pub(super) fn resolve(catalog: &ProjectCatalog, texts: &mut Vec<String>) -> Result<(), ApiError> {
-    if matches!(&texts[..], [only] if only == ANY) {
-        texts.clear();
-    }
+    clear_any(texts);
     for text in texts.iter_mut().filter(|text| !is_id(catalog, text)) {
         *text = id_of_name(catalog, text)?;
     }
