@@ -197,6 +197,7 @@ impl WebhookService {
             return Ok(());
         };
         let delivery = Delivery {
+            event: event.event,
             receiver: event.receiver,
             project: self.plane.project().to_field(),
             ..Delivery::default()

@@ -17,9 +17,6 @@ use tandem_webhooks::{CallbackSender, Delivery, Failure, Webhooks};
 use crate::callbacks::{Callbacks, Fields, FormRequest, sids};
 use crate::timeline::{SpokenWords, Timeline};
 
-/// The name of these callbacks in the list of webhook events.
-const EVENT: &str = "status_callback";
-
 /// Queues the last status callbacks of calls, and makes their attempts.
 pub struct FinalCallbacks {
     webhooks: Webhooks,
@@ -106,11 +103,9 @@ impl FinalCallbacks {
             let delivery = Delivery {
                 body: to_json(&body).into_bytes().into_boxed_slice().into(),
                 event_id: body.id,
-                event: EVENT.to_owned(),
+                event: Delivery::STATUS_CALLBACK.to_owned(),
                 // By server, because each call may have its own URL, and each receiver has its own limits.
-                receiver: project
-                    .qualify(target.url.endpoint().authority())
-                    .into_owned(),
+                receiver: project.qualify(&origin(&target.url)).into_owned(),
                 room: None,
                 call: Some(body.call_id),
                 created_at,
@@ -195,6 +190,16 @@ impl CallbackSender for FinalCallbacks {
     ) -> BoxFuture<'a, Result<(), Failure>> {
         Box::pin(self.send(delivery, number))
     }
+}
+
+fn origin(url: &CallbackUrl) -> String {
+    let endpoint = url.endpoint();
+    let scheme = if endpoint.is_secure() {
+        "https"
+    } else {
+        "http"
+    };
+    format!("{scheme}://{}", endpoint.authority())
 }
 
 fn to_json(value: &impl Serialize) -> String {

@@ -225,6 +225,33 @@ fn final_status_callback_outlives_an_outage_and_a_crash() {
 }
 
 #[test]
+fn failed_final_status_callback_is_named_and_resent() {
+    let data = tempfile::tempdir().expect("a folder");
+    let server = crate::routing::server::Server::start();
+    let node = Node::start(data.path(), &[]);
+    let attributes = json!({"tandem.voice.twiml": "<Response><Reject/></Response>", "tandem.voice.status_url": server.url()});
+    node.sip_api("CreateSIPDispatchRule", &rule("100", &attributes));
+    Phone::new(node.sip, "anna", "100", Codec::Pcmu, ANNA_TONE).invite(1, "");
+    server.next().respond(404, "");
+    let failed = json!({"filter": {"state": "failed"}});
+    let admin = |method| {
+        node.post(&format!("/twirp/tandem.admin.v1.Admin/{method}"), &failed)
+            .1
+    };
+    let list = until("the callback has failed", || {
+        Some(admin("ListWebhookEvents")).filter(|list| list["events"][0]["state"] == "failed")
+    });
+    let shown = list["failing_receivers"][0]["url"].as_str().expect("a URL");
+    assert!(
+        shown.starts_with("http://") && server.url().starts_with(shown),
+        "{shown}"
+    );
+
+    assert_eq!(admin("ResendWebhookEvents")["queued"], 1);
+    server.next().respond(204, "");
+}
+
+#[test]
 fn spoken_answer_is_asked_again_after_a_crash_and_never_kept() {
     let data = tempfile::tempdir().expect("a folder");
     let recogniser = Recogniser::start();

@@ -35,6 +35,9 @@ pub struct Delivery {
 }
 
 impl Delivery {
+    /// The event of the last status callback of a call.
+    pub const STATUS_CALLBACK: &str = "status_callback";
+
     /// The project of the event.
     #[must_use]
     pub fn project_id(&self) -> ProjectId {

@@ -8,7 +8,7 @@ use std::io;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
-use tandem_model::{Erasure, ProjectId, ProjectLimits};
+use tandem_model::{Erasure, ProjectId, ProjectLimits, WebhookUrl};
 use tandem_tasks::{TaskGroup, lock};
 use tandem_telemetry::instruments::{self, WebhookOutcome};
 use tokio::task::spawn_blocking;
@@ -218,7 +218,7 @@ impl Webhooks {
             // Without a time, an attempt is under way.
             let retry = lock(&self.shared.retries).get(&delivery.receiver).copied();
             FailingReceiver {
-                url: self.receivers.shown_url(&delivery),
+                url: self.shown_url(&delivery),
                 next_attempt: (sum.pending > 0)
                     .then(|| retry.unwrap_or(now).saturating_duration_since(now)),
                 receiver: delivery.receiver,
@@ -231,7 +231,15 @@ impl Webhooks {
     /// Whether the receiver of a delivery still exists.
     #[must_use]
     pub fn has_receiver(&self, delivery: &Delivery) -> bool {
-        self.receivers.shown_url(delivery).is_some()
+        self.shown_url(delivery).is_some()
+    }
+
+    /// The receiver of a status callback is not configured, and is named by the origin of its URL.
+    fn shown_url(&self, delivery: &Delivery) -> Option<WebhookUrl> {
+        if delivery.event == Delivery::STATUS_CALLBACK {
+            return WebhookUrl::try_new(ProjectId::split(&delivery.receiver).1).ok();
+        }
+        self.receivers.shown_url(delivery)
     }
 
     /// Queues the selected deliveries again, in their order and behind all others, and returns their number. Skips pending
