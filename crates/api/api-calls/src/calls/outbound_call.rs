@@ -22,8 +22,8 @@ use tandem_dispatch::placement::Unplaced;
 use tandem_model::attribute::{self, Place};
 use tandem_model::{
     ACCOUNTS_TRUNK, Account, Attributes, CallId, CallOrigin, CountryCode, DispatchRuleId,
-    IncludeHeaders, MediaConfig, MediaEncryption, OutboundTrunkSpec, PartyNumbers, PhoneNumber,
-    ReasonCode, Region, Residency, Revision, TrunkId, VoicePolicy, attribute_errors,
+    IncludeHeaders, InvalidNumber, MediaConfig, MediaEncryption, OutboundTrunkSpec, PartyNumbers,
+    PhoneNumber, ReasonCode, Region, Residency, Revision, TrunkId, VoicePolicy, attribute_errors,
     international_prefix,
 };
 use tandem_outbound::{Dial, Inheritance, OutboundLimits, OutboundParticipant, OutboundRequest};
@@ -378,7 +378,12 @@ fn check(request: &wire::CreateSipParticipantRequest) -> Result<(), ApiError> {
     if called.is_empty() {
         return Err(ApiError::invalid("missing sip callee number"));
     }
-    number("sip_call_to", "SipCallTo", called)?;
+    // An account may be called `nan`, which in a list of numbers is a missing value.
+    let is_account = request.sip_trunk_id == ACCOUNTS_TRUNK
+        && PhoneNumber::read(called) == Err(InvalidNumber::Placeholder);
+    if !is_account {
+        number("sip_call_to", "SipCallTo", called)?;
+    }
     if !request.sip_number.is_empty() {
         number("sip_number", "SipNumber", &request.sip_number)?;
     }
@@ -456,6 +461,10 @@ pub(super) fn number(field: &'static str, name: &str, text: &str) -> Result<Phon
         return Err(refused(format!(
             "{name} should be a phone number or SIP user, not a full SIP URI"
         )));
+    }
+    // A feature code of a PBX, or the `*` of a trunk for any number.
+    if !text.is_empty() && text.chars().all(|key| matches!(key, '*' | '#')) {
+        return Ok(PhoneNumber::new(text));
     }
     let number = PhoneNumber::read(text).map_err(|fault| refused(format!("{field}: {fault}")))?;
     if tandem_model::NumberBlock::of(&number).is_some() {

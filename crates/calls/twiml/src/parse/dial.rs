@@ -226,7 +226,14 @@ pub fn parse_address(uri: &str) -> Result<Address, String> {
             "write only header fields that begin with X-, or User-to-User, in at most {MAX_HEADERS_LEN} bytes"
         ));
     }
-    let user = PhoneNumber::read(&user).map_err(|_| malformed())?;
+    let user = match PhoneNumber::read(&user) {
+        Ok(user) => user,
+        // In an address, `nan` is a user and no missing value.
+        Err(InvalidNumber::Placeholder) if user.chars().all(char::is_alphabetic) => {
+            PhoneNumber::new(&user)
+        }
+        Err(_) => return Err(malformed()),
+    };
     Ok(Address::Sip {
         user,
         server: server.into(),

@@ -283,6 +283,7 @@ fn repeated_field_of_an_address_keeps_all_values() {
         parse_address("sip:a@b?X-A=1&X-B=2&x-a=3"),
         parse_address("sip:a@b?X-A=1,3&X-B=2")
     );
+    assert!(parse_address("sip:nan@b").is_ok());
 }
 
 #[test]

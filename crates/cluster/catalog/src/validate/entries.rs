@@ -185,6 +185,9 @@ fn fault(role: Role, entry: &PhoneNumber) -> Option<String> {
         let fault = PhoneNumber::read(text).err().filter(|_| text != "*");
         return fault.map(|fault| fault.to_string());
     }
+    if text == "*" {
+        return Some("it is no wildcard: write any in its place".to_owned());
+    }
     if let Err(fault) = PhoneNumber::read_entry(text) {
         return Some(fault.to_string());
     }

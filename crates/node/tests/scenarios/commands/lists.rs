@@ -421,6 +421,16 @@ fn missing_limits_of_a_file_open_no_destination() {
 }
 
 #[test]
+fn star_is_a_number_only_of_outbound_calls() {
+    let user = User::new();
+    let out = user.run_json("trunk out create --name out --numbers * --address 127.0.0.1:9");
+    let call = json!({"sip_trunk_id": out["sip_trunk_id"], "room_name": "meeting", "sip_call_to": "+4940123456", "sip_number": "*"});
+    let (status, answer) = post(&user, "CreateSIPParticipant", &call);
+    assert_eq!(status, 200, "{answer}");
+    assert!(refusal(&user, "trunk in create --numbers *").contains("write any"));
+}
+
+#[test]
 fn callers_that_would_get_through_are_refused() {
     let user = User::new();
     user.run("trunk in create --name main --numbers +4930111222 --number-country DE");
