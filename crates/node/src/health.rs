@@ -1,6 +1,6 @@
 //! The part of the health checks that needs a timer: it notices a lasting obstacle to changes and outdated members, and keeps losses over a restart.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
@@ -31,11 +31,10 @@ pub(crate) async fn watch(nodes: &Nodes, data_dir: PathBuf) {
 
 /// Saves the losses once more, after the last call has ended.
 pub(crate) async fn save_losses(data_dir: PathBuf) {
-    let mut file = LossFile {
-        path: data_dir.join(LOSSES_FILE),
-        saved: Vec::new(),
-    };
-    file.save().await;
+    let path = data_dir.join(LOSSES_FILE);
+    // An acknowledgement may have left no loss, so the file is compared by its content.
+    let saved = LossFile::read(&path);
+    LossFile { path, saved }.save().await;
 }
 
 async fn watch_writes(nodes: &Nodes) {
@@ -86,17 +85,21 @@ struct SavedLoss {
 impl LossFile {
     /// Raises the losses of the former process again.
     fn open(path: PathBuf) -> Self {
+        let saved = Self::read(&path);
+        saved.iter().cloned().for_each(tandem_health::restore);
+        Self { path, saved }
+    }
+
+    fn read(path: &Path) -> Vec<Problem> {
         // A damaged file costs only a warning that would have expired soon.
-        let losses: Vec<SavedLoss> = fs::read(&path)
+        let losses: Vec<SavedLoss> = fs::read(path)
             .ok()
             .and_then(|json| serde_json::from_slice(&json).ok())
             .unwrap_or_default();
-        let saved: Vec<_> = losses
+        losses
             .into_iter()
             .filter_map(SavedLoss::into_problem)
-            .collect();
-        saved.iter().cloned().for_each(tandem_health::restore);
-        Self { path, saved }
+            .collect()
     }
 
     async fn keep_current(mut self) {

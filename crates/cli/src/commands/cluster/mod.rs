@@ -307,6 +307,11 @@ fn drain(args: &DrainArgs, out: &mut dyn Write) -> Result<(), CliError> {
     };
     let status = Client::new(&node.common.connection)?.call(&methods::DRAIN, &request)?;
     let id = node.id.unwrap_or(status.node_id);
+    // A node of the former release ignores the field. For another node, the asked one has checked this.
+    if args.keep && id == status.node_id && !status.is_drain_kept {
+        let text = format!("node {id} is drained only until its restart: upgrade it first");
+        return Err(CliError::Input(text));
+    }
     let more = if args.hand_over {
         ", and hands its current ones to other nodes"
     } else {

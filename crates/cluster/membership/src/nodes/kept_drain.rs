@@ -39,7 +39,8 @@ impl Nodes {
             if is_kept {
                 tandem_disk::replace(&file, b"")
             } else {
-                fs::remove_file(file)
+                fs::remove_file(&file)?;
+                file.parent().map_or(Ok(()), tandem_disk::sync_dir)
             }
         })
         .await?
