@@ -548,6 +548,11 @@ const GROUPS: &[Group] = &[
                 "Rooms beside LiveKit and str0m",
             ),
             Task::script(
+                "bench console",
+                "loadtest/scale/console",
+                "Each page of the console at 10 and at 10,000 rules; fails if one takes three times as long",
+            ),
+            Task::script(
                 "bench width",
                 "loadtest/scale/width",
                 "Commands and endpoints at 10 and at 100,000 rules; fails if a request for one object grows",
