@@ -6,7 +6,9 @@ use std::fs;
 use super::files;
 use super::root;
 
-const CLASSES: usize = 34;
+const CLASSES: usize = 45;
+/// The only tests in Python that the tables name.
+const PHONE_TESTS: &str = "tests/phones/ringing.py";
 
 fn test_names() -> BTreeSet<String> {
     let mut names = BTreeSet::new();
@@ -22,6 +24,11 @@ fn test_names() -> BTreeSet<String> {
             tests.filter_map(|test| Some(test.split_once("fn ")?.1.split_once('(')?.0.to_owned())),
         );
     }
+    let text = fs::read_to_string(root().join(PHONE_TESTS)).expect("text");
+    names.extend(
+        text.lines()
+            .filter_map(|line| Some(line.strip_prefix("def ")?.split_once('(')?.0.to_owned())),
+    );
     names
 }
 
