@@ -1,20 +1,21 @@
 import {Plus} from "lucide-preact";
 import type {ComponentChild} from "preact";
-import {Card, Field, type Parent} from "../../shared/components";
+import {useState} from "preact/hooks";
+import {Button, Card, Field, type Parent} from "../../shared/components";
 import type {CatalogObject} from "../api/messages";
 import {useQuery} from "../api/query";
 import {may} from "../api/session";
 import {HoursSwitch, canClose} from "../rules/HoursSwitch";
-import {bindParameter} from "../shell/location";
+import {bindParameter, route} from "../shell/location";
 import {Loaded} from "../ui/feedback";
 import {capitalized} from "../ui/format";
 import {Page, type Column} from "../ui/layout";
-import {SearchedTable} from "../ui/SearchedTable";
+import {ROWS_PER_STEP, SearchedTable} from "../ui/SearchedTable";
 import {destinationOf} from "./destination";
 import {DISPATCH_RULE, objectLink, type Kind} from "./kinds";
 import {LentCarriers} from "./LentCarriers";
 import {ObjectLink} from "./ObjectLink";
-import {idOf, isLoading, loadObjects, titleOf, useTrunkNames} from "./objects";
+import {SHORT_LIST, idOf, isLoading, loadFirstObjects, loadObjects, titleOf, useTrunkNames} from "./objects";
 import {DestinationView, showSetting} from "./values";
 
 const VALUES_PER_CELL = 2;
@@ -40,8 +41,20 @@ export const CreateLink = ({kind}: {kind: Kind}) =>
 /** Columns after the settings. They receive the id of an object. */
 type MoreColumns = Column<string>[];
 
+/** Thousands of objects take seconds to load. So a long list begins with its first rows, until the user needs all. */
+function useRows(kind: Kind) {
+  const first = useQuery("revision", () => loadFirstObjects(kind));
+  const {objects, hasMore = false} = first.data ?? {};
+  const [isRequested, setRequested] = useState(false);
+  const needsAll = hasMore && (isRequested || Boolean(route.value.parameters.search?.trim()));
+  const all = useQuery("revision", async () => (needsAll ? loadObjects(kind) : []), [needsAll]);
+  if (needsAll) return {query: all};
+  if (!hasMore) return {query: {...first, data: objects}};
+  return {query: {...first, data: objects?.slice(0, ROWS_PER_STEP)}, requestAll: () => setRequested(true)};
+}
+
 function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
-  const query = useQuery("revision", () => loadObjects(kind));
+  const {query, requestAll} = useRows(kind);
   const trunks = useTrunkNames(kind);
   const id = (object: CatalogObject) => idOf(kind, object);
   const hasHours = kind === DISPATCH_RULE && query.data?.some(({dispatch_rule}) => canClose(dispatch_rule));
@@ -83,6 +96,14 @@ function ObjectList({kind, more}: {kind: Kind; more: MoreColumns}) {
           )}
         </Loaded>
       </div>
+      {requestAll && (
+        <div class="card-footer actions justify-content-between">
+          <small>
+            {ROWS_PER_STEP} of more than {SHORT_LIST}. A search covers all of them.
+          </small>
+          <Button onClick={requestAll}>List all by name</Button>
+        </div>
+      )}
     </Card>
   );
 }

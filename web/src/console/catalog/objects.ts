@@ -11,6 +11,8 @@ import {Replica, type Source} from "./replica";
 
 /** The largest page that a node returns. */
 const PAGE_SIZE = 1000;
+/** A list of up to this many objects is loaded whole before it is shown. */
+export const SHORT_LIST = 200;
 /** Each changed object costs a request, so beyond this number all are loaded again. */
 const MAX_CHANGES = 50;
 /** Stands for all accounts among the trunks of a rule. */
@@ -53,15 +55,24 @@ const sourceFor = (kind: Kind): Source<CatalogObject> => ({
 const replicas = new Map<string, Replica<CatalogObject>>();
 const sorted = new WeakMap<Map<string, CatalogObject>, CatalogObject[]>();
 
+function byName(kind: Kind, objects: Iterable<CatalogObject>) {
+  const {compare} = new Intl.Collator("en", {numeric: true});
+  return [...objects].sort((one, other) => compare(titleOf(kind, one), titleOf(kind, other)));
+}
+
+/** All objects by name if they are few, and otherwise the first ones in the node's order, which is by id. */
+export async function loadFirstObjects(kind: Kind) {
+  const {objects, next_page_token} = await admin("GetObjects", {kind: kind.name, limit: SHORT_LIST});
+  return next_page_token ? {objects, hasMore: true} : {objects: byName(kind, objects), hasMore: false};
+}
+
 /** All objects of a kind at one revision, ordered by name. Callers share the array, and must not change it. */
 export async function loadObjects(kind: Kind) {
   const key = `${holder.value.project} ${kind.name}`;
   const replica = replicas.get(key) ?? new Replica(sourceFor(kind));
   replicas.set(key, replica);
   const objects = await replica.read();
-  const {compare} = new Intl.Collator("en", {numeric: true});
-  const byName = (one: CatalogObject, other: CatalogObject) => compare(titleOf(kind, one), titleOf(kind, other));
-  const list = sorted.get(objects) ?? [...objects.values()].sort(byName);
+  const list = sorted.get(objects) ?? byName(kind, objects.values());
   sorted.set(objects, list);
   return list;
 }

@@ -1,7 +1,7 @@
 // The controls that choose a target: first its kind, and then one of the project's rules, agents or accounts.
 import {Plus, Split, X} from "lucide-preact";
 import type {ComponentChild} from "preact";
-import {useState} from "preact/hooks";
+import {useMemo, useState} from "preact/hooks";
 import {Button, Field, type FieldProps} from "../../shared/components";
 import type {Settings} from "../api/messages";
 import {DESTINATIONS, destinationOf, type DestinationKind} from "../catalog/destination";
@@ -46,17 +46,31 @@ function withPresent(options: Map<string, string>, value: string): [string, stri
   return [...all.set(value, all.get(value) ?? value)];
 }
 
-type RuleListProps = ListProps & {destination?: DestinationKind; rules: Settings[]; names: string[]};
+/** Beyond this number, the user types a name. Thousands of options for each target would stall every keystroke. */
+const MAX_LISTED_RULES = 200;
+
+type RuleListProps = ListProps & {destination?: DestinationKind; rules?: Settings[]; names: string[]};
+
+function ruleChoices(options: [string, string][] | undefined, value: string): Partial<FieldProps> {
+  if (!options) return {options: [[value, value || "Loading…"]]};
+  if (options.length <= MAX_LISTED_RULES) return {options: withPresent(new Map(options), value)};
+  const found = options.filter(([name]) => name.toLowerCase().includes(value.toLowerCase()));
+  return {suggestions: Object.fromEntries(found.slice(0, MAX_LISTED_RULES))};
+}
 
 /** With `destination`, it lists only the rules that have it. `names` has the value for each of `rules`. */
 function SingleRule({rules, names, destination, onCreate, ...field}: RuleListProps) {
-  const options = rules
-    .map((rule, index) => ({name: names[index], ...destinationOf(rule)}))
-    .filter(({kind, target}) => kind === (destination ?? kind) && !(kind === "number" && target === "dialled"))
-    .map(({name, kind}): [string, string] => [name, `${name} (${DESTINATIONS[kind].label})`]);
+  const options = useMemo(
+    () =>
+      rules
+        ?.map((rule, index) => ({name: names[index], ...destinationOf(rule)}))
+        .filter(({kind, target}) => kind === (destination ?? kind) && !(kind === "number" && target === "dialled"))
+        .map(({name, kind}): [string, string] => [name, `${name} (${DESTINATIONS[kind].label})`]),
+    [rules, names, destination],
+  );
   return (
     <div class="with-button">
-      <Field {...field} options={withPresent(new Map(options), field.value)} />
+      <Field {...field} {...ruleChoices(options, field.value)} />
       <Button icon={Plus} onClick={onCreate}>
         New rule
       </Button>
@@ -135,9 +149,12 @@ function SplitFields({shares, error, name: exit, onValue, ...list}: RuleListProp
 /** Chooses one rule, or several that share the callers by weight. */
 export function RuleList(field: ListProps & {destination?: DestinationKind}) {
   const rules = useInboundRules();
-  const names = targetNames(rules);
+  const names = useMemo(() => targetNames(rules ?? []), [rules]);
   // A comma would end a share.
-  const shareNames = names.map((name, index) => (name.includes(",") ? rules[index].sip_dispatch_rule_id : name));
+  const shareNames = useMemo(
+    () => names.map((name, index) => (name.includes(",") ? rules![index].sip_dispatch_rule_id : name)),
+    [names],
+  );
   const shares = !names.includes(field.value) && parseSplit(field.value);
   if (shares) return <SplitFields {...field} rules={rules} names={shareNames} shares={shares} />;
   const present = {name: shareNames[names.indexOf(field.value)] ?? field.value, weight: "9", region: ""};

@@ -1,4 +1,5 @@
 // The rules, agents and accounts that a form offers as targets.
+import {useMemo} from "preact/hooks";
 import {admin} from "../api/client";
 import type {Settings} from "../api/messages";
 import {useQuery, useSettled} from "../api/query";
@@ -9,16 +10,20 @@ import {loadObjects} from "../catalog/objects";
 /** A project may have 100,000 accounts. Beyond this number, the user searches them. */
 const MAX_LISTED_ACCOUNTS = 100;
 
-/** The project's rules for inbound calls. Empty while they load. */
-export function useInboundRules(): Settings[] {
-  const {data = []} = useQuery("revision", () => loadObjects(DISPATCH_RULE));
-  return data.filter(({rule_options}) => !rule_options?.outbound).map(({dispatch_rule}) => dispatch_rule);
+/** The project's rules for inbound calls. Undefined while they load. */
+export function useInboundRules(): Settings[] | undefined {
+  const {data} = useQuery("revision", () => loadObjects(DISPATCH_RULE));
+  return useMemo(
+    () => data?.filter(({rule_options}) => !rule_options?.outbound).map(({dispatch_rule}) => dispatch_rule),
+    [data],
+  );
 }
 
 /** The agents that run, or that a rule names, with a description by name. */
 export function useKnownAgents(): Record<string, string> {
   const workers = useQuery("slow", () => admin("ListAgents", {})).data?.workers ?? [];
-  const named = useInboundRules().flatMap(agentNames);
+  const rules = useInboundRules();
+  const named = useMemo(() => [...new Set(rules?.flatMap(agentNames))], [rules]);
   return Object.fromEntries(
     [...named.map((name) => [name, "Not running"]), ...workers.map(({agent_name}) => [agent_name, "Running"])].filter(
       ([name]) => name,

@@ -4,7 +4,7 @@ import {route} from "../shell/location";
 import {number} from "./format";
 import {Table} from "./layout";
 
-const ROWS_PER_STEP = 50;
+export const ROWS_PER_STEP = 50;
 
 function contains(value: unknown, text: string): boolean {
   if (typeof value === "string") return value.toLowerCase().includes(text);
