@@ -46,6 +46,19 @@ test("a list that one has opened to all is not narrowed by the entry of the othe
   assert.equal(merged(["a"], ["a", "b"], []).conflicts.length, 1);
 });
 
+test("a list that one has opened to all does not swallow the removal of the other", () => {
+  assert.equal(merged(["a", "b"], ["any"], ["a"]).conflicts.length, 1);
+  assert.equal(merged(["a", "b"], ["a"], []).conflicts.length, 1);
+  assert.equal(merged(["a", "b"], ["none"], []).conflicts.length, 1);
+  assert.deepEqual(merged(["a", "b"], ["any"], []), {value: ["any"], conflicts: []});
+});
+
+test("two new orders of regions are a conflict", () => {
+  const regions = (...lists) => merged(...lists.map((list) => ({regions: [...list]})));
+  assert.equal(regions("ab", "axb", "yab").conflicts.length, 1);
+  assert.deepEqual(regions("ab", "ba", "aby"), {value: {regions: [..."bay"]}, conflicts: []});
+});
+
 test("a choice holds only for the value that the user has seen", () => {
   const [{id, path}] = merged({name: "a"}, {name: "b"}, {name: "c"}).conflicts;
   assert.deepEqual(path, ["name"]);

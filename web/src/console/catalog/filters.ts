@@ -1,10 +1,10 @@
 // A *filter* is a list that matches everything while it is empty. Emptying one in a form must not widen it, so it then gets the
 // entry "none", and only the entry "any" clears it. See the model's `list_entry.rs`.
 import type {CatalogObject} from "../api/messages";
-import {ANY, NONE, markEmptied, readFilter} from "../forms/input";
+import {ANY, NONE, checkRegions, markEmptied, readFilter} from "../forms/input";
 import {isTargetOnly} from "../rules/exits";
 import {valueOf, withValue, type Kind} from "./kinds";
-import type {Setting} from "./setting";
+import {REGIONS, type Setting} from "./setting";
 
 const FILTERS = /^(numbers|inbound_numbers|trunk_ids|allowed_(addresses|numbers|destinations))$/;
 
@@ -32,12 +32,19 @@ function mapFilters(kind: Kind, object: CatalogObject, map: (entries: string[], 
   return object;
 }
 
+const regionsOf = (kind: Kind) => kind.settings.find(({name, unset}) => name === REGIONS.name && unset);
+
 /** Marks the filters that the user has emptied. `base` is the object that the form began with. */
-export const withEmptied = (kind: Kind, object: CatalogObject, base: CatalogObject) =>
-  mapFilters(kind, object, (entries, setting) => markEmptied(entries, valueOf(kind, base, setting)));
+export function withEmptied(kind: Kind, object: CatalogObject, base: CatalogObject) {
+  const regions = regionsOf(kind);
+  if (regions) checkRegions(valueOf(kind, object, regions), valueOf(kind, base, regions));
+  return mapFilters(kind, object, (entries, setting) => markEmptied(entries, valueOf(kind, base, setting)));
+}
 
 /** The object as the node takes it. */
 export function withFilters(kind: Kind, edited: CatalogObject) {
+  const regions = regionsOf(kind);
+  if (regions && String(valueOf(kind, edited, regions)) === ANY) edited = withValue(kind, edited, regions, []);
   // The node gets the word "any" too, because it rejects a list that has merely become empty.
   const object = mapFilters(kind, edited, (entries) => {
     const listed = readFilter(entries);

@@ -64,7 +64,7 @@ export const REGIONS: Setting = {
   label: "Regions",
   type: "list",
   unset: "Any region",
-  hint: "One in each line. No part of a call leaves them, and other gateways reject it.",
+  hint: "One in each line, or any for all. No part of a call leaves them, and other gateways reject it.",
 };
 
 /** Edits the attributes for which the form has no field. */

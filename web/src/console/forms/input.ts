@@ -39,6 +39,13 @@ export const EMPTIED = `None. For all, write ${ANY}`;
 export const markEmptied = (entries: string[], former: string[] = []) =>
   entries.length === 0 && former.length > 0 ? [NONE] : entries;
 
+/** Regions have no entry "none", and an empty list lets calls go anywhere. So the user must ask for that. */
+export function checkRegions(entries: string[] = [], former: string[] = []) {
+  if (entries.length === 0 && former.length > 0)
+    throw new Error(`Regions: the list is empty. Name a region, or write ${ANY} to allow all.`);
+  return entries;
+}
+
 /** The entries to send for such a list. */
 export function readFilter(entries: string[]) {
   const listed = entries.filter((entry) => entry !== NONE);

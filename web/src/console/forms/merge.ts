@@ -38,8 +38,11 @@ export const isSame = (one: unknown, other: unknown) => textOf(one) === textOf(o
 /** A route is known by its prefix, a target by its trunk, and an agent by its name. */
 const keyOf = (entry: any) => String(isMap(entry) ? (entry.prefix ?? entry.trunk_id ?? entry.agent_name) : entry);
 
+/** The lists whose order is a preference. Two new orders have no right merge. */
+const RANKED = ["regions"];
+
 /** The keys of the merged list. Undefined if the two changes exclude each other. */
-function mergeKeys({base, mine, theirs}: Versions<Map<string, unknown>>) {
+function mergeKeys({base, mine, theirs}: Versions<Map<string, unknown>>, isRanked: boolean) {
   const added = (side: typeof base) => [...side.keys()].filter((key) => !base.has(key) && key !== NONE);
   const kept = [...base.keys()].filter((key) => mine.has(key) && theirs.has(key));
   const isReplacedTwice =
@@ -50,14 +53,16 @@ function mergeKeys({base, mine, theirs}: Versions<Map<string, unknown>>) {
     ([key, entry]) => mine.has(key) !== theirs.has(key) && !isSame(entry, mine.get(key) ?? theirs.get(key)),
   );
   const stays = (key: string) => !base.has(key) || (mine.has(key) && theirs.has(key));
-  const isReordered = String([...mine.keys()].filter(stays)) !== String([...kept, ...added(mine)]);
-  const [first, second] = isReordered ? [mine, theirs] : [theirs, mine];
+  const isReordered = (side: typeof base) =>
+    String([...side.keys()].filter(stays)) !== String([...kept, ...added(side)]);
+  if (isRanked && isReordered(mine) && isReordered(theirs)) return undefined;
+  const [first, second] = isReordered(mine) ? [mine, theirs] : [theirs, mine];
   const keys = [...new Set([...first.keys(), ...second.keys()])].filter(stays);
   // An empty list means "any" or "none", which neither of them has asked for.
   const isEmptied = keys.length === 0 && mine.size > 0 && theirs.size > 0;
-  // One of them has opened the list to all, and an entry of the other would narrow it again.
-  const isNarrowed = keys.includes(ANY) ? keys.length > 1 : theirs.size === 0 && base.size > 0 && keys.length > 0;
-  return isReplacedTwice || isEditedAndRemoved || isEmptied || isNarrowed ? undefined : keys;
+  // A list that is open to all has no entries, so it cannot keep the other one's addition or removal.
+  const isOpenedByOne = added(mine).includes(ANY) !== (theirs.size === 0 && base.size > 0);
+  return isReplacedTwice || isEditedAndRemoved || isEmptied || isOpenedByOne ? undefined : keys;
 }
 
 export class Merge {
@@ -94,7 +99,7 @@ export class Merge {
     const maps = lists.map((list) => new Map(list.map((entry) => [keyOf(entry), entry])));
     if (lists.some((list, index) => isMap(list[0]) && list.length > maps[index].size)) return undefined;
     const [base, mine, theirs] = maps;
-    return mergeKeys({base, mine, theirs})?.map((key) =>
+    return mergeKeys({base, mine, theirs}, RANKED.includes(path.at(-1) ?? ""))?.map((key) =>
       this.value({base: base.get(key), mine: mine.get(key), theirs: theirs.get(key)}, [...path, key]),
     );
   }

@@ -69,8 +69,8 @@ function fields(bind: Bind, key?: Key) {
 
 /** The form for the change of a key, or without one for a new key. */
 export function KeyDialog({apiKey, onClose}: {apiKey?: Key; onClose(): void}) {
-  const update = async (changed: Settings, options: SaveOptions, stored: Settings) => {
-    await save("UpdateKey", updateOf(apiKey!.id, changed, stored), options);
+  const update = async (changed: Settings, options: SaveOptions) => {
+    await save("UpdateKey", updateOf(apiKey!.id, changed), options);
     toast(`Saved ${apiKey!.id}.`);
   };
   return (

@@ -53,9 +53,9 @@ export function formValues(key?: Key): Settings {
   };
 }
 
-export const readValues = (values: Settings): Settings => ({
+export const readValues = (values: Settings, initial = values): Settings => ({
   ...values,
-  ...each(LISTS, (name) => readNames(values[name])),
+  ...each(LISTS, (name) => markEmptied(readNames(values[name]), readNames(initial[name]))),
   ...each(COUNTS, (name) => readCount(values[name], COUNTS[name as keyof typeof COUNTS]) ?? 0),
 });
 
@@ -66,7 +66,7 @@ export function creationOf({description, role, signs, all_projects, expires_at, 
 }
 
 /** The UpdateKeyRequest for the changed values. */
-export function updateOf(id: string, changed: Settings, stored: Settings) {
-  const lists = each(LISTS, (name) => changed[name] && {values: readFilter(markEmptied(changed[name], stored[name]))});
+export function updateOf(id: string, changed: Settings) {
+  const lists = each(LISTS, (name) => changed[name] && {values: readFilter(changed[name])});
   return {id, ...creationOf({...changed, ...lists}), never_expires: changed.expires_at === ""};
 }

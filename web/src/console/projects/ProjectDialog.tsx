@@ -72,7 +72,7 @@ export function ProjectDialog({project, onClose}: {project?: Project; onClose():
           <Field options={TRANSCRIPTION} {...bind("transcription")} />
           <Field options={SPEECH_SERVER} {...bind("speech_server")} />
           <Field {...bind("domain")} />
-          <Field hint="Separated by commas." {...bind("regions")} />
+          <Field hint="Separated by commas. For all regions, write any." {...bind("regions")} />
           <details>
             <summary>Limits</summary>
             <div class="vstack gap-3 pt-3">

@@ -1,6 +1,6 @@
 // Converts between projects and the values of their form.
 import type {Project, Settings} from "../api/messages";
-import {readCount, readLines, readNames} from "../forms/input";
+import {checkRegions, readCount, readFilter, readLines, readNames} from "../forms/input";
 import LIMITS from "./generated/limits.json";
 
 export const STATES = {active: "Active", suspended: "Suspended: no new calls or requests"};
@@ -45,11 +45,11 @@ export function formValues(project?: Project): Settings {
   };
 }
 
-export const readValues = (values: Settings): Settings => ({
+export const readValues = (values: Settings, initial = values): Settings => ({
   ...values,
   ...Object.fromEntries(LIMIT_NAMES.map((name) => [name, readCount(values[name], LIMITS[name])])),
   numbers: readLines(values.numbers),
-  regions: readNames(values.regions),
+  regions: checkRegions(readNames(values.regions), readNames(initial.regions)),
 });
 
 /** The ProjectSettings for the changed values. */
@@ -57,6 +57,7 @@ export function settingsOf(changed: Settings) {
   const settings: Settings = {};
   for (const [name, value] of Object.entries(changed)) {
     if (name in LIMITS) settings.limits = {...settings.limits, [name]: value};
+    else if (name === "regions") settings.regions = {values: readFilter(value)};
     else settings[name] = Array.isArray(value) ? {values: value} : value;
   }
   return settings;
