@@ -180,6 +180,49 @@ async function oneTrunkForTheKeysOfAMenu() {
   await button("Discard").click();
 }
 
+async function emptiedRegions() {
+  const {region} = (await api("ClusterStatus")).members[0];
+  const limited = {...(await stored("inbound_trunk", "other")), regions: [region]};
+  await api("Apply", {draft: {objects: [{inbound_trunk: limited}]}});
+  await open("trunks/inbound_trunk/other/edit");
+  await paste("Regions", "");
+  await review();
+  await see("Name a region, or write any");
+  await paste("Regions", "any");
+  await review();
+  await saveReview();
+  assert.deepEqual((await stored("inbound_trunk", "other")).regions, []);
+}
+
+async function storedPin() {
+  await changeRule(() => ({rule: {dispatch_rule_individual: {room_prefix: "call", pin: "471108"}}}));
+  await open(`${RULE}/edit`);
+  await field("PIN").fill("1");
+  await field("PIN").press("Backspace");
+  assert.equal(await field("PIN").getAttribute("placeholder"), "Unchanged");
+  await button("Remove the PIN").click();
+  assert.equal(await field("PIN").getAttribute("placeholder"), "None");
+  await button("Discard").click();
+}
+
+async function longList() {
+  const rule = (_, index) => ({dispatch_rule: {name: `Line ${index}`, numbers: [`+44207946${2000 + index}`], rule: ROOM}});
+  await api("Apply", {draft: {objects: Array.from({length: 210}, rule)}});
+  await open("rules");
+  await see("50 of more than 200");
+  await field("Search").fill("Line 209");
+  await see("+442079462209");
+  await field("Search").clear();
+  await button("List all by name").click();
+  await see("50 of 211");
+  await open("rules/dispatch_rule/new");
+  await page.getByRole("radio", {name: /^Menu/}).check();
+  await field("Key 1 leads to").selectOption("rule");
+  await field("Rule").and(page.locator("input")).fill("line 20");
+  await until("the suggestions", async () => (await page.locator("datalist option[value^=Line]").count()) === 11);
+  await button("Discard").click();
+}
+
 async function dependents() {
   await open("accounts/account/acc/edit");
   await field("User").fill("anna");
@@ -203,6 +246,7 @@ async function projects() {
   await assertInView(dialog.locator(".invalid-feedback"));
   await field("Name").fill("Dental practice");
   await field("Reserved numbers").fill("+441614960300;+441614960301");
+  await page.keyboard.press("Escape");
   const {project, secret} = await loseResponse("CreateProject", () => button("Create", dialog).click());
   await see(secret);
   await page.keyboard.press("Escape");
@@ -266,9 +310,12 @@ async function check() {
     unreadableInput,
     emptiedLists,
     oneTrunkForTheKeysOfAMenu,
+    emptiedRegions,
+    storedPin,
     dependents,
     projects,
     keys,
+    longList,
   ];
   for (const step of steps) await expecting(/status of (400|409)|ERR_FAILED/, step);
 }

@@ -3,8 +3,8 @@ import {test} from "node:test";
 import {beginWrite} from "../src/console/api/requestKey";
 import {dependsOn} from "../src/console/catalog/dependents";
 import {countProblem, durationProblem, readCount, readLines, readNames} from "../src/console/forms/input";
-import {updateOf} from "../src/console/keys/settings";
-import {changedNumbers, settingsOf} from "../src/console/projects/settings";
+import * as keys from "../src/console/keys/settings";
+import {changedNumbers, formValues, readValues, settingsOf} from "../src/console/projects/settings";
 
 test("a count is read exactly, or not at all", () => {
   for (const text of ["0.5", "1.5", "10k", "-1", "1e3", "1,000", "0x10", "1 0", "4294967296"]) {
@@ -25,11 +25,9 @@ test("a line is split only before the next number", () => {
 
 test("a request has only the changed settings", () => {
   const asSent = (value) => JSON.parse(JSON.stringify(value));
-  assert.deepEqual(settingsOf({rooms: 0, regions: []}), {limits: {rooms: 0}, regions: {values: []}});
+  assert.deepEqual(settingsOf({rooms: 0, regions: ["any"]}), {limits: {rooms: 0}, regions: {values: []}});
   assert.deepEqual(
-    asSent(
-      updateOf("k", {allowed_trunks: ["a"], allowed_destinations: [], expires_at: ""}, {allowed_destinations: ["DE"]}),
-    ),
+    asSent(keys.updateOf("k", {allowed_trunks: ["a"], allowed_destinations: ["none"], expires_at: ""})),
     {
       id: "k",
       limits: {allowed_trunks: {values: ["a"]}, allowed_destinations: {values: ["none"]}},
@@ -42,13 +40,19 @@ test("a request has only the changed settings", () => {
   assert.equal(changedNumbers(stored, {numbers: ["+11"], name: "Ann"}), undefined);
 });
 
+test("a key's emptied list is none before it meets a colleague's change", () => {
+  const initial = {...keys.formValues(), allowed_destinations: "DE"};
+  const {allowed_destinations, allowed_trunks} = keys.readValues({...initial, allowed_destinations: " "}, initial);
+  assert.deepEqual([allowed_destinations, allowed_trunks], [["none"], []]);
+});
+
+test("only the word any lifts a project's limit to regions", () => {
+  assert.throws(() => readValues(formValues(), {...formValues(), regions: "eu"}), /write any/);
+});
+
 test("a write keeps its key until its outcome is known", () => {
   const items = new Map();
-  const storage = {
-    getItem: (key) => items.get(key),
-    setItem: items.set.bind(items),
-    removeItem: items.delete.bind(items),
-  };
+  const storage = {getItem: (key) => items.get(key), setItem: items.set.bind(items)};
   const begin = (method, now = 0) => beginWrite(`Admin/${method}`, {password: "hunter2"}, storage, now);
   const notApplied = {code: "unavailable", meta: {applied: "no"}};
   assert.equal(begin("CreateKey").end(notApplied), true);
@@ -57,13 +61,17 @@ test("a write keeps its key until its outcome is known", () => {
   assert.equal(first.end({code: "deadline_exceeded", meta: {applied: "unknown"}}), false);
   assert.doesNotMatch(String([...items.values()]), /hunter2/);
   assert.equal(begin("CreateKey").end(notApplied), false);
+  begin("DeleteWebhook").end();
   const late = begin("CreateKey", 3_600_000);
   assert.deepEqual([late.key, late.end()], [first.key, true]);
   assert.notEqual(begin("CreateKey").key, first.key);
 
   const update = begin("UpdateKey");
   update.end({code: "disconnected"});
-  assert.notEqual(begin("UpdateKey", 3_600_000).key, update.key);
+  const reversed = begin("UpdateKey", 3_600_000);
+  assert.notEqual(reversed.key, update.key);
+  begin("RevokeKey", 3_600_000).end();
+  assert.notEqual(begin("UpdateKey", 3_600_000).key, reversed.key);
 });
 
 test("the users of a trunk, an account and a rule are found", () => {

@@ -33,6 +33,12 @@ const secretText = (value: string) => ({
 
 function SecretField({label, value = "", ...binding}: Binding<string> & {label: string}) {
   const isStored = value === STORED;
+  // Only the button removes a stored secret. Deleting the typed text returns to it.
+  const [emptyValue, setEmptyValue] = useState(isStored ? STORED : "");
+  const remove = () => {
+    setEmptyValue("");
+    binding.onValue("");
+  };
   return (
     <div class="d-flex gap-2 align-items-end">
       <Field
@@ -41,10 +47,11 @@ function SecretField({label, value = "", ...binding}: Binding<string> & {label: 
         autocomplete="new-password"
         {...secretText(value)}
         placeholder={isStored ? "Unchanged" : value ? "" : "None"}
-        {...binding}
+        error={binding.error}
+        onValue={(text) => binding.onValue(text || emptyValue)}
       />
       {(isStored || value === FORGOTTEN) && (
-        <Button label={`Remove the ${label}`} onClick={() => binding.onValue("")}>
+        <Button label={`Remove the ${label}`} onClick={remove}>
           Remove
         </Button>
       )}

@@ -16,8 +16,8 @@ interface Props {
   /** The values of the fields, as text for those that are typed. */
   initial: Settings;
   labels: Record<string, string>;
-  /** Turns the texts of lists and counts into values. */
-  read(values: Settings): Settings;
+  /** Turns the texts of lists and counts into values. With `initial`, it can tell that the user has emptied a list. */
+  read(values: Settings, initial?: Settings): Settings;
   /** The object's present values, and their revision. Absent for a new object. */
   load?(): Promise<{values: Settings; revision?: string}>;
   /** Receives only the values that differ from `stored`. */
@@ -37,7 +37,7 @@ export function EditDialog({title, labels, read, load, onSave, onClose, children
     const present = await load?.();
     const stored = read(present?.values ?? initial);
     const merge = new Merge(choices);
-    const merged = merge.value({base: read(initial), mine: read(values), theirs: stored});
+    const merged = merge.value({base: read(initial), mine: read(values, initial), theirs: stored});
     setConflicts(merge.conflicts);
     if (!areResolved(merge.conflicts, choices)) return false;
     const changed = Object.entries(merged).filter(([name, value]) => !isSame(value, stored[name]));
@@ -67,6 +67,7 @@ export function EditDialog({title, labels, read, load, onSave, onClose, children
       title={title}
       verb={load ? "Save" : "Create"}
       disabled={!areResolved(conflicts, choices)}
+      hasEdits={!isSame(values, initial)}
       onConfirm={confirm}
       onClose={onClose}
     >

@@ -24,7 +24,13 @@ export function Dialog({title, onClose, children}: Parent & {title: string; onCl
     return () => element.close();
   }, []);
   return (
-    <dialog ref={dialog} aria-labelledby={id} onClose={onClose ?? (() => dialog.current?.showModal())}>
+    <dialog
+      ref={dialog}
+      aria-labelledby={id}
+      onCancel={(event) => onClose || event.preventDefault()}
+      // Browsers let a page prevent only the first Escape.
+      onClose={onClose ?? (() => dialog.current?.showModal())}
+    >
       <div class="vstack gap-3">
         <h2 id={id} class="fs-5">
           {title}
@@ -41,13 +47,15 @@ interface ConfirmProps extends Parent {
   verb: string;
   destructive?: boolean;
   disabled?: boolean;
+  /** Then only the button cancels, so that a stray Escape loses nothing. */
+  hasEdits?: boolean;
   /** The dialog stays open if this gives false. */
   onConfirm(values: Record<string, string>): Promise<void | boolean>;
   onClose(): void;
 }
 
 /** Asks before an action, and stays open if it fails. */
-export function Confirm({title, verb, destructive, disabled, onConfirm, onClose, children}: ConfirmProps) {
+export function Confirm({title, verb, destructive, disabled, hasEdits, onConfirm, onClose, children}: ConfirmProps) {
   // While an outcome is unknown, the input is locked: another request could create a second object.
   const [undecided, setUndecided] = useState<Record<string, string>>();
   const action = useAction(async (values: Record<string, string>) => {
@@ -61,15 +69,18 @@ export function Confirm({title, verb, destructive, disabled, onConfirm, onClose,
       throw error;
     }
   });
+  // A closed dialog could not show a refusal or an unknown outcome, so it stays until its request has ended.
   return (
-    <Dialog title={title} onClose={onClose}>
+    <Dialog title={title} onClose={action.busy || hasEdits ? undefined : onClose}>
       <Form onSubmit={(values) => action.run(undecided ?? values)}>
         <fieldset class="vstack gap-3" disabled={Boolean(undecided)}>
           {children}
         </fieldset>
         <FormFailure error={action.error} />
         <div class="actions justify-content-end">
-          <Button onClick={onClose}>{undecided ? "Close" : "Cancel"}</Button>
+          <Button disabled={action.busy} onClick={onClose}>
+            {undecided ? "Close" : "Cancel"}
+          </Button>
           <Button
             type="submit"
             look={destructive ? "danger" : "primary"}
