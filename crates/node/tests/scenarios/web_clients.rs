@@ -14,11 +14,13 @@ use tandem_test_kit::{ChildProcess, Phone, free_port, free_ports, require, talk_
 
 use crate::agents::{ECHO, ROOT, Worker, listed};
 use crate::cluster::Cluster;
+use crate::support::failover::expect_copies;
 use crate::support::{Node, TANDEM, twirp_write};
 use crate::{direct, secure};
 
-/// The time for a whole script. Each of its steps has a timeout of its own, with a better message.
-const SCRIPT_TIMEOUT: Duration = Duration::from_secs(180);
+/// Ends a script that hangs. Each of its steps has a timeout of its own, with a better message. On a slow machine, the
+/// hundred steps of a console's test take minutes.
+const SCRIPT_TIMEOUT: Duration = Duration::from_secs(420);
 
 /// A running script of an SDK.
 pub(crate) struct Script {
@@ -238,6 +240,29 @@ fn browser_page_calls_an_agent() {
     let _worker = Worker::start(node.http, ECHO, "receptionist");
     listed(node.http, "workers", 1);
     Script::start(&node, data.path(), "page_phone.mjs", "").wait();
+}
+
+#[test]
+#[ignore = "needs LiveKit's SDKs"]
+fn browser_page_sends_keys_after_a_crash() {
+    let data = tempfile::tempdir().expect("a folder");
+    let [http, ws] = [free_port(), free_port()].map(|port| port.to_string());
+    let options = [
+        "--answer",
+        "at-once",
+        "--http-port",
+        &http,
+        "--sip-ws-port",
+        &ws,
+    ];
+    let node = Node::start(data.path(), &options);
+    node.sip_api("CreateSIPDispatchRule", &direct("web", ""));
+    let mut page = Script::start(&node, data.path(), "page_keys.mjs", "web");
+    page.wait_for("restart");
+    expect_copies(node.http, "owner", 1);
+    drop(node);
+    let _node = Node::start(data.path(), &options);
+    page.wait();
 }
 
 #[test]

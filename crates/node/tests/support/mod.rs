@@ -60,19 +60,12 @@ impl Node {
 
     /// Like [`Self::start`], with a command that executes the node; the node's arguments are appended.
     pub(crate) fn start_by(mut command: Command, data: &Path, more: &[&str]) -> Self {
+        let ports = ["--http-port", "--grpc-port", "--webrtc-port", "--sip-port"];
+        let unchosen = ports.into_iter().filter(|port| !more.contains(port));
         command
-            .args([
-                "dev",
-                "--http-port",
-                "0",
-                "--grpc-port",
-                "0",
-                "--webrtc-port",
-                "0",
-                "--sip-port",
-                "0",
-                "--data-dir",
-            ])
+            .arg("dev")
+            .args(unchosen.flat_map(|port| [port, "0"]))
+            .arg("--data-dir")
             .arg(data)
             .args(["--rtp-ports", &rtp_ports(data)])
             .args(["--sip-threads", &sip_threads()])
