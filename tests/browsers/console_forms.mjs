@@ -181,8 +181,7 @@ async function oneTrunkForTheKeysOfAMenu() {
 }
 
 async function emptiedRegions() {
-  const {region} = (await api("ClusterStatus")).members[0];
-  const limited = {...(await stored("inbound_trunk", "other")), regions: [region]};
+  const limited = {...(await stored("inbound_trunk", "other")), regions: ["eu"]};
   await api("Apply", {draft: {objects: [{inbound_trunk: limited}]}});
   await open("trunks/inbound_trunk/other/edit");
   await paste("Regions", "");
@@ -191,7 +190,7 @@ async function emptiedRegions() {
   await paste("Regions", "any");
   await review();
   await saveReview();
-  assert.deepEqual((await stored("inbound_trunk", "other")).regions, []);
+  assert.equal((await stored("inbound_trunk", "other")).regions, undefined);
 }
 
 async function storedPin() {

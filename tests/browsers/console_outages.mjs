@@ -48,6 +48,18 @@ async function keptDrain() {
   await agreesWithCommand(["ready", "ready", "draining"]);
 }
 
+/** The response is made up, because this cluster has certificates from files, and so cannot issue a token. */
+async function joinToken() {
+  await page.route("**/CreateJoinToken", (route) => route.fulfill({json: {token: "one-time"}}));
+  await button("Create token").press("Enter");
+  await button("Create", dialog).press("Enter");
+  await see("Run this on the new node");
+  for (let presses = 0; presses < 2; presses++) await page.keyboard.press("Escape");
+  await see("--token one-time");
+  await button("Copy", dialog).press("Enter");
+  await button("I have stored it").press("Enter");
+}
+
 async function loss() {
   await see(/1 time, last on \d+ \w+, \d\d:\d\d at node 3/);
   assert.match(await page.getByRole("link", {name: "Show calls"}).getAttribute("href"), /reason=draining/);
@@ -97,7 +109,7 @@ async function removal() {
 }
 
 try {
-  for (const part of [keptDrain, loss, lastDrain, lostQuorum, removal]) await part();
+  for (const part of [keptDrain, joinToken, loss, lastDrain, lostQuorum, removal]) await part();
 } catch (error) {
   problems.push(error.stack, await page.locator("body").innerText());
 }

@@ -141,6 +141,11 @@ async function callPage() {
   await page.keyboard.press("Enter");
   await button("Let callers in").click();
   await see("Only calls that no other rule takes now enter this room.");
+  for (const isAdmitted of [false, true]) {
+    await button("Let callers in").click();
+    await page.getByRole("button", {name: "Let callers in", pressed: isAdmitted}).waitFor();
+    await until("the rule of the room", async () => (await ruleNames()).includes("Room lobby") === isAdmitted);
+  }
   await button("Make a test call").click();
   await see("Test phone joined.");
   await page.keyboard.type("42#");

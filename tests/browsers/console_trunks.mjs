@@ -45,6 +45,15 @@ async function check() {
   await open("calls");
   await see(TRUNKS[0].numbers[0]);
   assert.equal(String(await download("CSV")), String(execFileSync(process.env.TANDEM, ["call", "list", "-o", "csv"])));
+
+  await follow("Usage");
+  await see("Peak (at most)");
+  await see("a project's bill rounds each call up to a whole minute");
+  const {sip_trunk_id} = (await api("ListSIPInboundTrunk")).items.find(({name}) => name === LOSSY.name);
+  await api("DeleteSIPTrunk", {sip_trunk_id});
+  await follow("Overview");
+  await see("without rejected calls that had no trunk");
+  await see("No trunk is down or worse than usual.");
 }
 
 try {
