@@ -208,7 +208,7 @@ fn cause_names_a_missing_key_and_voicemail() {
 
 #[test]
 fn remedy_skips_a_rule_that_rejects() {
-    let remedy = |attributes| {
+    let remedy = |attributes, called| {
         let trunk = InboundTrunk {
             id: TrunkId::from_random(1),
             stamps: Stamps::default(),
@@ -224,17 +224,20 @@ fn remedy_skips_a_rule_that_rejects() {
         };
         let planned = plan(routing.catalog(), &draft, Timestamp::default()).expect("valid");
         let routing = routing.with_catalog(planned.catalog);
-        let other = Attempt {
-            called: "+4930101",
-            ..call()
-        };
+        let other = Attempt { called, ..call() };
         let routed = routing.route(&other, &CallPathInput::default(), |_| true);
         routing.explain(&other, &routed).remedy
     };
-    let usual = remedy(&[]);
-    assert!(usual.contains("SDR_main"), "{usual}");
-    let remedy = remedy(&[("route.refuse", "486")]);
-    assert!(remedy.starts_with("Create a dispatch rule"), "{remedy}");
+    // The first number lacks a rule, and the second a trunk too.
+    for called in ["+4930101", "+4930201"] {
+        let usual = remedy(&[], called);
+        assert!(usual.contains("SDR_main"), "{usual}");
+        let remedy = remedy(&[("route.refuse", "486")], called);
+        assert!(
+            remedy.contains("reate a dispatch rule") && !remedy.contains("SDR_main"),
+            "{remedy}"
+        );
+    }
 }
 
 #[test]
