@@ -46,7 +46,7 @@ pub(crate) struct Outbox {
     /// Pending deliveries that were set aside for others since [`Self::take_displaced`].
     displaced: Vec<Displaced>,
     followers: Followers,
-    /// The deliveries that this process has adopted from each node. Some may no longer be pending.
+    /// The deliveries that this process has adopted from each node. Some may have been delivered since.
     adopted_by_owner: HashMap<u64, Vec<u64>>,
 }
 

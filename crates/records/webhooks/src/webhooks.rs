@@ -3,7 +3,6 @@
 //! A *delivery* is one event for one receiver. A *subject* is a room, call or other object whose end must be reported
 //! even after a crash. Both are kept in the *outbox* in memory, and in a journal on disk.
 
-use std::collections::HashSet;
 use std::io;
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
@@ -152,15 +151,10 @@ impl Webhooks {
         );
         self.shared.change(|outbox| {
             // The lost node may have adopted this node's own events.
-            let key = |delivery: &Delivery| (delivery.receiver.clone(), delivery.body.clone());
-            let known: HashSet<_> = outbox
-                .entries(..)
-                .filter(|(.., status)| status.state() == DeliveryState::Pending)
-                .map(|(_, delivery, _)| key(delivery))
-                .collect();
+            let known = outbox.undelivered();
             let last_own = outbox.last_sequence();
             for (delivery, status) in orphans.entries {
-                if !known.contains(&key(&delivery))
+                if !known.covers(&delivery, status.state())
                     && !self
                         .shared
                         .erasures()
