@@ -44,12 +44,12 @@ impl CarrierService {
             "" => None,
             id => Some(inbound_trunk(&catalog, id)?),
         };
-        let gateways = trunk
+        let (gateways, unready) = trunk
             .map_or(Residency::ANYWHERE, InboundTrunk::residency)
             .intersection(&catalog.residency())
-            .map(|regions| self.ready_gateways(&regions))
+            .map(|regions| self.gateways(&regions))
             .unwrap_or_default();
-        let mut settings = settings(&gateways);
+        let mut settings = settings(&gateways, unready);
         match trunk {
             Some(trunk) if catalog.is_lent(&trunk.id) => {
                 settings.notes = vec![
@@ -63,17 +63,18 @@ impl CarrierService {
         Ok(settings.into())
     }
 
-    fn ready_gateways(&self, regions: &Residency) -> Vec<NodeInfo> {
-        self.nodes
-            .running_gateways()
+    /// The ready gateways in some regions, and the number of the others there.
+    fn gateways(&self, regions: &Residency) -> (Vec<NodeInfo>, usize) {
+        let mut gateways = self.nodes.running_gateways();
+        gateways.retain(|gateway| regions.allows(gateway.region.as_ref()));
+        let ready: Vec<_> = gateways
             .iter()
-            .filter(|gateway| {
-                matches!(gateway.state, GatewayState::Ready(_))
-                    && regions.allows(gateway.region.as_ref())
-            })
+            .filter(|gateway| matches!(gateway.state, GatewayState::Ready(_)))
             .filter_map(|gateway| self.nodes.heartbeat_of(gateway.node))
             .map(|(heartbeat, _)| heartbeat.facts)
-            .collect()
+            .collect();
+        let unready = gateways.len() - ready.len();
+        (ready, unready)
     }
 }
 
@@ -88,7 +89,7 @@ fn inbound_trunk<'a>(catalog: &'a ProjectCatalog, id: &str) -> Result<&'a Inboun
         })
 }
 
-fn settings(gateways: &[NodeInfo]) -> wire::CarrierSettings {
+fn settings(gateways: &[NodeInfo], unready: usize) -> wire::CarrierSettings {
     let mut uris = Vec::new();
     let mut ips = BTreeSet::new();
     let mut rtp_ports = BTreeSet::new();
@@ -108,10 +109,15 @@ fn settings(gateways: &[NodeInfo]) -> wire::CarrierSettings {
         (uri.kind.clone(), transport, uri.uri.clone())
     });
     uris.dedup();
+    let incomplete = (unready > 0).then(|| {
+        let all = gateways.len() + unready;
+        format!("These lists lack {unready} of {all} gateways, which are drained, starting or away. Read them again when all are ready, or your carrier's firewall will block those.")
+    });
     wire::CarrierSettings {
         notes: obstacle(&uris, &ips)
             .map(str::to_owned)
             .into_iter()
+            .chain(incomplete)
             .collect(),
         uris,
         source_ips: ips.iter().map(IpAddr::to_string).collect(),
@@ -179,7 +185,7 @@ mod tests {
 
     #[test]
     fn shared_addresses_come_first_and_once() {
-        let settings = settings(&[gateway(2), gateway(1)]);
+        let settings = settings(&[gateway(2), gateway(1)], 0);
 
         let uris: Vec<_> = settings.uris.into_iter().map(|uri| uri.uri).collect();
         let hosts = ["sip.example.com", "192.0.2.100", "192.0.2.1", "192.0.2.2"];
@@ -193,5 +199,12 @@ mod tests {
         );
         assert_eq!(settings.rtp_ports, ["10000-20000"]);
         assert!(settings.notes.is_empty());
+    }
+
+    #[test]
+    fn missing_gateways_are_counted() {
+        let notes = settings(&[gateway(1)], 2).notes;
+
+        assert!(notes[0].contains("lack 2 of 3 gateways"), "{notes:?}");
     }
 }

@@ -254,6 +254,10 @@ fn summed(mut reports: Vec<wire::FailingReceiver>) -> Vec<wire::FailingReceiver>
     reports.dedup_by(|report, sum| {
         let is_same = report.receiver == sum.receiver;
         if is_same {
+            // The error of a pending event is that of a recent attempt. A failed event may be days old.
+            if sum.pending_events == 0 && report.pending_events > 0 {
+                sum.error.clone_from(&report.error);
+            }
             sum.pending_events = sum.pending_events.saturating_add(report.pending_events);
             sum.failed_events = sum.failed_events.saturating_add(report.failed_events);
             let waits = [sum.next_attempt_seconds, report.next_attempt_seconds];
