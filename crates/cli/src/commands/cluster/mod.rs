@@ -44,7 +44,10 @@ const MEMBERS: &[Column<ClusterMember>] = &[
     ("STATE", |member| {
         load_cell(member, |load| load.state.clone())
     }),
-    ("CALLS", |member| load_cell(member, |load| load.calls)),
+    // The calls in the last report of a lost node have moved to other nodes, or have ended.
+    ("CALLS", |member| {
+        load_cell(member, |load| (load.state != "away").then_some(load.calls))
+    }),
     ("ADDRESS", |member| Cell::text(&member.address)),
     ("VERSION", |member| {
         load_cell(member, |load| load.version.clone())
