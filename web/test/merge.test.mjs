@@ -76,6 +76,21 @@ test("the targets of a route set merge one by one", () => {
   assert.equal(merged(routes(a, b), routes(heavy, b), routes(b)).conflicts.length, 1);
 });
 
+test("a target or a key that both have moved is a conflict", () => {
+  const route = (prefix, ...trunks) => ({prefix, targets: trunks.map((trunk_id) => ({trunk_id}))});
+  const moved = (...prefixes) => ({routes: [route("+49", "b"), ...prefixes.map((prefix) => route(prefix, "a"))]});
+  const base = {routes: [route("+49", "a", "b")]};
+  for (const [mine, theirs] of [
+    [["+41"], ["+43"]],
+    [["+41"], []],
+    [[], ["+43"]],
+  ])
+    assert.equal(merged(base, moved(...mine), moved(...theirs)).conflicts.length, 1);
+  const menu = (key, more) => ({attributes: {[`tandem.menu.key.${key}`]: "rule:sales", ...more}});
+  assert.equal(merged(menu(4), menu(1), menu(2)).conflicts.length, 1);
+  assert.deepEqual(merged(menu(4), menu(1), menu(1, {team: "a"})), {value: menu(1, {team: "a"}), conflicts: []});
+});
+
 test("the accounts of a ring group merge one by one", () => {
   const [base, mine, theirs] = ["ann,bob", "ann,bob,cem", "bob"].map((users) => rule({"tandem.ring.accounts": users}));
   assert.deepEqual(rebase({base, mine, theirs}, {}), {

@@ -65,6 +65,24 @@ function mergeKeys({base, mine, theirs}: Versions<Map<string, unknown>>, isRanke
   return isReplacedTwice || isEditedAndRemoved || isEmptied || isOpenedByOne ? undefined : keys;
 }
 
+/** The texts of attributes by name, or the trunks of a route set by prefix. */
+function byPlace(value: any, name?: string): Map<string, unknown> {
+  if (name === "attributes") return new Map(Object.entries(canonical(value) ?? {}));
+  const targetsOf = ({prefix, targets}: Settings) =>
+    (targets ?? []).map(({trunk_id}: Settings) => [`${prefix} ${trunk_id}`, trunk_id]);
+  return new Map(name === "routes" ? value?.flatMap(targetsOf) : []);
+}
+
+/** Whether both have taken a menu's key or a route's target from its place, but not to the same new one. */
+function isMovedApart(versions: Versions, path: string[]) {
+  const [base, mine, theirs] = [versions.base, versions.mine, versions.theirs].map((one) => byPlace(one, path.at(-1)));
+  const newPlaces = (side: typeof base, moved: unknown) =>
+    String([...side.keys()].filter((place) => !base.has(place) && isSame(side.get(place), moved)).sort());
+  return [...base].some(
+    ([place, moved]) => !mine.has(place) && !theirs.has(place) && newPlaces(mine, moved) !== newPlaces(theirs, moved),
+  );
+}
+
 export class Merge {
   readonly conflicts: Conflict[] = [];
 
@@ -81,6 +99,7 @@ export class Merge {
     const {base, mine, theirs} = versions;
     if (isSame(mine, base)) return theirs;
     if (isSame(theirs, base) || isSame(theirs, mine)) return mine;
+    if (isMovedApart(versions, path)) return versions[this.choose(versions, path)];
     return this.fields(versions, path) ?? this.entries(versions, path) ?? versions[this.choose(versions, path)];
   }
 
