@@ -21,37 +21,34 @@ const MUSIC = {"": "None: the caller hears ringing", default: "Built-in music", 
 
 interface Binding<T> {
   value?: T;
+  /** The value that the node has. */
+  stored?: T;
   error?: string;
   onValue(value: T): void;
 }
 
-/** A placeholder shows as an empty field. */
-const secretText = (value: string) => ({
+/** A placeholder shows as an empty field. Deleting the typed text returns to a stored secret, and so never removes it. */
+const secretBinding = ({value = "", stored, error, onValue}: Binding<string>) => ({
+  error,
+  onValue: (text: string) => onValue(text || (stored === STORED ? STORED : "")),
   value: value === STORED || value === FORGOTTEN ? "" : value,
   problem: value === FORGOTTEN ? "Type it again: the browser does not keep it over a reload." : undefined,
 });
 
-function SecretField({label, value = "", ...binding}: Binding<string> & {label: string}) {
+function SecretField({label, ...binding}: Binding<string> & {label: string}) {
+  const {value} = binding;
   const isStored = value === STORED;
-  // Only the button removes a stored secret. Deleting the typed text returns to it.
-  const [emptyValue, setEmptyValue] = useState(isStored ? STORED : "");
-  const remove = () => {
-    setEmptyValue("");
-    binding.onValue("");
-  };
   return (
     <div class="d-flex gap-2 align-items-end">
       <Field
         label={label}
         secret
         autocomplete="new-password"
-        {...secretText(value)}
         placeholder={isStored ? "Unchanged" : value ? "" : "None"}
-        error={binding.error}
-        onValue={(text) => binding.onValue(text || emptyValue)}
+        {...secretBinding(binding)}
       />
       {(isStored || value === FORGOTTEN) && (
-        <Button label={`Remove the ${label}`} onClick={remove}>
+        <Button label={`Remove the ${label}`} onClick={() => binding.onValue("")}>
           Remove
         </Button>
       )}
@@ -60,7 +57,8 @@ function SecretField({label, value = "", ...binding}: Binding<string> & {label: 
 }
 
 /** Shows a generated password, because a person has to type it into a phone. */
-function PasswordField({label, value = "", ...binding}: Binding<string> & {label: string}) {
+function PasswordField({label, ...binding}: Binding<string> & {label: string}) {
+  const {value = ""} = binding;
   const [generated, setGenerated] = useState<string>();
   const isStored = value === STORED;
   const generate = () => {
@@ -77,9 +75,8 @@ function PasswordField({label, value = "", ...binding}: Binding<string> & {label
           secret={value !== generated}
           required={!isStored}
           autocomplete="new-password"
-          {...secretText(value)}
           placeholder={isStored ? "Unchanged" : ""}
-          {...binding}
+          {...secretBinding(binding)}
         />
         <Button onClick={generate}>Generate</Button>
       </div>
@@ -89,7 +86,7 @@ function PasswordField({label, value = "", ...binding}: Binding<string> & {label
   );
 }
 
-function RoomFields({value, error, onValue}: Binding<Settings>) {
+function RoomFields({value, stored, error, onValue}: Binding<Settings>) {
   const {mode, room, name} = roomOf(value);
   const nameField = (mode: string) => (mode === "dispatch_rule_direct" ? "room_name" : "room_prefix");
   const isDirect = nameField(mode) === "room_name";
@@ -108,7 +105,7 @@ function RoomFields({value, error, onValue}: Binding<Settings>) {
         value={name}
         onValue={set(nameField(mode))}
       />
-      <SecretField label="PIN" value={room.pin} onValue={set("pin")} />
+      <SecretField label="PIN" value={room.pin} stored={roomOf(stored).room.pin} onValue={set("pin")} />
       {error && <div class="invalid-feedback d-block">{error}</div>}
     </>
   );
@@ -207,9 +204,16 @@ export function OutboundField({value = "", hint, ...field}: FieldProps) {
   );
 }
 
+/** The node reads 0 as the default, where the user may mean no calls, or no limit. */
+const zeroProblem = (typed: unknown, unset?: string) =>
+  Number(unset) > 0 && typeof typed === "string" && /^\s*0+\s*$/.test(typed)
+    ? `0 would mean the default of ${unset}: write 1 or more, or empty the field.`
+    : undefined;
+
 export function SettingField({
   setting,
   trunks,
+  stored,
   ...binding
 }: Binding<Settings[string]> & {setting: Setting; trunks: TrunkNames}) {
   const {label, hint, options, suggestions, required, unset} = setting;
@@ -217,7 +221,7 @@ export function SettingField({
   const field = {label, hint, options, suggestions, required, placeholder: unset, autocomplete: "off", ...binding};
   switch (setting.type) {
     case "room":
-      return <RoomFields {...binding} />;
+      return <RoomFields stored={stored} {...binding} />;
     case "trunks":
       return <TrunkChoices options={trunks} isLimited={unset === EMPTIED} {...binding} />;
     case "routes":
@@ -233,11 +237,18 @@ export function SettingField({
         />
       );
     case "secret":
-      return <SecretField label={label} {...binding} />;
+      return <SecretField label={label} stored={stored} {...binding} />;
     case "password":
-      return <PasswordField label={label} {...binding} />;
+      return <PasswordField label={label} stored={stored} {...binding} />;
     case "count":
-      return <CountField {...field} placeholder={unset ?? "No limit"} value={String(value || "")} />;
+      return (
+        <CountField
+          {...field}
+          problem={zeroProblem(value, unset)}
+          placeholder={unset ?? "No limit"}
+          value={String(value || "")}
+        />
+      );
     case "agents":
       return <AgentFields label={label} hint={hint} required={required} {...binding} />;
     case "outbound":

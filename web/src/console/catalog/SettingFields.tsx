@@ -98,6 +98,7 @@ export function SettingFields({
       <SettingField
         setting={isLimited ? {...setting, unset: EMPTIED} : setting}
         trunks={trunks}
+        stored={stored && valueOf(kind, stored, setting)}
         error={errorOf(setting)}
         {...binding}
       />

@@ -5,7 +5,9 @@ import {countProblem, readLines} from "./input";
 
 const MAX_ROWS = 12;
 
-export const CountField = (field: FieldProps) => <Field {...field} problem={countProblem(field.value)} />;
+export const CountField = (field: FieldProps) => (
+  <Field {...field} problem={countProblem(field.value) ?? field.problem} />
+);
 
 /** A list with one entry in each line. It grows with them, and says how many there are. */
 export function ListField({value = "", hint = "One in each line.", ...field}: FieldProps) {

@@ -1,4 +1,5 @@
 import {Plus, X} from "lucide-preact";
+import {useRef} from "preact/hooks";
 import {Button, Field} from "../../shared/components";
 import {KEYS, MENU_KEY, menuKeys} from "./exits";
 import {TargetField, type AttributesBinding} from "./TargetField";
@@ -9,9 +10,17 @@ export function MenuKeys(binding: AttributesBinding) {
   // A menu needs a key, so a new one begins with the first.
   const attributes =
     menuKeys(binding.attributes).length > 0 ? binding.attributes : {...binding.attributes, [MENU_KEY + KEYS[0]]: ""};
-  const keys = menuKeys(attributes);
+  // A row keeps its place when its key changes, or the next arrow key would change another row.
+  const order = useRef<string[]>([]);
+  const present = menuKeys(attributes);
+  const keys = [...new Set([...order.current.filter((key) => present.includes(key)), ...present])];
+  order.current = keys;
   const free = KEYS.filter((key) => !keys.includes(key));
   const without = (key: string) => ({...attributes, [MENU_KEY + key]: undefined});
+  const move = (key: string, next: string) => {
+    order.current = keys.map((other) => (other === key ? next : other));
+    onAttributes({...without(key), [MENU_KEY + next]: attributes[MENU_KEY + key]});
+  };
   const row = (key: string) => {
     const choice = (
       <div class="with-button menu-key">
@@ -19,7 +28,7 @@ export function MenuKeys(binding: AttributesBinding) {
           label="Key"
           options={KEYS.filter((other) => other === key || free.includes(other)).map((other) => [other, other])}
           value={key}
-          onValue={(next) => onAttributes({...without(key), [MENU_KEY + next]: attributes[MENU_KEY + key]})}
+          onValue={(next) => move(key, next)}
         />
         <Button
           icon={X}

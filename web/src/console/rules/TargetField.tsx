@@ -68,9 +68,16 @@ function SingleRule({rules, names, destination, onCreate, ...field}: RuleListPro
         .map(({name, kind}): [string, string] => [name, `${name} (${DESTINATIONS[kind].label})`]),
     [rules, names, destination],
   );
+  // A split drops the spaces around a name, but the user may be about to type its next word.
+  const [typed, setTyped] = useState("");
+  const type = (text: string) => {
+    setTyped(text);
+    field.onValue?.(text);
+  };
+  const value = typed.trim() === field.value ? typed : field.value;
   return (
     <div class="with-button">
-      <Field {...field} {...ruleChoices(options, field.value)} />
+      <Field {...field} {...ruleChoices(options, value)} value={value} onValue={type} />
       <Button icon={Plus} onClick={onCreate}>
         New rule
       </Button>
