@@ -50,7 +50,7 @@ async function loseResponse(method, steps) {
   await page.route(`**/${method}`, drop, {times: 1});
   await steps();
   await assertInView(dialog.getByText("The outcome is unknown"));
-  await button("Try again", dialog).click();
+  await button("Try again", dialog).and(page.locator(":focus")).click();
   return lost;
 }
 
@@ -177,6 +177,12 @@ async function oneTrunkForTheKeysOfAMenu() {
   await field("Key 2 leads to").selectOption("number");
   await see("Calls all 2 outside numbers");
   assert.equal(await page.getByLabel(/^(Outbound trunk|Trunk for forwarding)$/).count(), 1);
+  await field("Key").first().focus();
+  for (const key of [3, 4]) {
+    await page.keyboard.press("ArrowDown");
+    await field(`Key ${key} leads to`).waitFor();
+  }
+  assert.deepEqual(await field("Key").evaluateAll((all) => all.map(({value}) => value)), ["4", "2"]);
   await button("Discard").click();
 }
 
@@ -197,10 +203,20 @@ async function storedPin() {
   await changeRule(() => ({rule: {dispatch_rule_individual: {room_prefix: "call", pin: "471108"}}}));
   await open(`${RULE}/edit`);
   await field("PIN").fill("1");
-  await field("PIN").press("Backspace");
+  for (const view of ["JSON", "Form"]) await button(view).click();
+  await field("PIN").clear();
   assert.equal(await field("PIN").getAttribute("placeholder"), "Unchanged");
   await button("Remove the PIN").click();
   assert.equal(await field("PIN").getAttribute("placeholder"), "None");
+  await button("Discard").click();
+
+  await open("accounts/account/acc/edit");
+  await field("Password").fill("x");
+  await field("Password").press("Backspace");
+  assert.equal(await field("Password").getAttribute("placeholder"), "Unchanged");
+  await paste("Calls a day", "0");
+  await review();
+  await see("0 would mean the default of 100");
   await button("Discard").click();
 }
 
@@ -219,6 +235,10 @@ async function longList() {
   await field("Key 1 leads to").selectOption("rule");
   await field("Rule").and(page.locator("input")).fill("line 20");
   await until("the suggestions", async () => (await page.locator("datalist option[value^=Line]").count()) === 11);
+  await button("Split by weight").click();
+  const second = page.getByRole("group", {name: "Share 2"}).getByLabel("Rule", {exact: true});
+  await second.pressSequentially("Line 21");
+  assert.equal(await second.inputValue(), "Line 21");
   await button("Discard").click();
 }
 
@@ -246,6 +266,8 @@ async function projects() {
   await field("Name").fill("Dental practice");
   await field("Reserved numbers").fill("+441614960300;+441614960301");
   await page.keyboard.press("Escape");
+  await page.goBack();
+  await until("the same page", () => page.url().endsWith("#/projects"));
   const {project, secret} = await loseResponse("CreateProject", () => button("Create", dialog).click());
   await see(secret);
   await page.keyboard.press("Escape");
@@ -293,6 +315,7 @@ async function keys() {
   assert.deepEqual(key.limits.allowed_trunks, ["out"]);
   await see(secret);
   await button("I have stored it").click();
+  await until("a place for the focus", () => page.evaluate(() => document.activeElement !== document.body));
 }
 
 async function check() {

@@ -9,7 +9,18 @@ function parse() {
 }
 
 export const route = signal(parse());
-addEventListener("hashchange", () => (route.value = parse()));
+let holds = 0;
+addEventListener("hashchange", ({oldURL}) => {
+  // A page cannot prevent Back, only undo it.
+  if (holds > 0) history.pushState(null, "", oldURL);
+  else route.value = parse();
+});
+
+/** Stays on the present page until the returned function is called. */
+export function holdPage() {
+  holds++;
+  return () => void holds--;
+}
 
 /** Remembers the search of each list. That of calls outlasts the switch into a call's project. */
 const listKey = (section: string) => `tandem.list.${section}${section === "calls" ? "" : location.search}`;

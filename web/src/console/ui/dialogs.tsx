@@ -4,7 +4,9 @@ import {Button, Field, Form, type Parent} from "../../shared/components";
 import {UnknownOutcome} from "../api/client";
 import {useAction} from "../api/query";
 import {isTransient} from "../api/requestKey";
+import {holdPage} from "../shell/location";
 import {FormFailure} from "./feedback";
+import {focusTitle} from "./layout";
 
 /** A modal dialog, in which the browser keeps the focus. Without `onClose`, the user cannot dismiss it. */
 export function Dialog({title, onClose, children}: Parent & {title: string; onClose?(): void}) {
@@ -20,8 +22,11 @@ export function Dialog({title, onClose, children}: Parent & {title: string; onCl
       heading.focus();
       element.scrollTop = 0;
     }
-    // Closing returns the focus to the control that opened the dialog.
-    return () => element.close();
+    return () => {
+      // Closing returns the focus to the control that opened the dialog, unless that is gone.
+      element.close();
+      setTimeout(() => document.activeElement === document.body && focusTitle());
+    };
   }, []);
   return (
     <dialog
@@ -47,7 +52,7 @@ interface ConfirmProps extends Parent {
   verb: string;
   destructive?: boolean;
   disabled?: boolean;
-  /** Then only the button cancels, so that a stray Escape loses nothing. */
+  /** Then only the button cancels, so that a stray Escape or Back loses nothing. */
   hasEdits?: boolean;
   /** The dialog stays open if this gives false. */
   onConfirm(values: Record<string, string>): Promise<void | boolean>;
@@ -69,6 +74,13 @@ export function Confirm({title, verb, destructive, disabled, hasEdits, onConfirm
       throw error;
     }
   });
+  const awaitsRetry = Boolean(undecided) && !action.busy;
+  useLayoutEffect(() => (hasEdits || awaitsRetry ? holdPage() : undefined), [hasEdits, awaitsRetry]);
+  const buttons = useRef<HTMLDivElement>(null);
+  // A locked field loses the focus.
+  useLayoutEffect(() => {
+    if (awaitsRetry) buttons.current!.querySelector<HTMLElement>("[type=submit]")!.focus({preventScroll: true});
+  }, [awaitsRetry]);
   // A closed dialog could not show a refusal or an unknown outcome, so it stays until its request has ended.
   return (
     <Dialog title={title} onClose={action.busy || hasEdits ? undefined : onClose}>
@@ -77,7 +89,7 @@ export function Confirm({title, verb, destructive, disabled, hasEdits, onConfirm
           {children}
         </fieldset>
         <FormFailure error={action.error} />
-        <div class="actions justify-content-end">
+        <div class="actions justify-content-end" ref={buttons}>
           <Button disabled={action.busy} onClick={onClose}>
             {undecided ? "Close" : "Cancel"}
           </Button>
