@@ -21,8 +21,10 @@ export const isDrained = (reason: string) => ["draining", "gateways-draining"].i
 export const hasFailed = ({failure}: Judged) => Boolean(failure);
 
 /** Empty without a failure. */
-export const blameLabel = ({blame, failure}: Judged) =>
-  isDrained(failure) ? "Drained or stopped" : (LABELS[blame] ?? "");
+export function blameLabel({blame, failure}: Judged) {
+  if (failure === "no-rule") return "Not routed";
+  return isDrained(failure) ? "Drained or stopped" : (LABELS[blame] ?? "");
+}
 
 /** A caller's mistake needs no repair, and a call that went on after its failure is less urgent. */
 export function blameTone({blame, failure, reason}: Judged): Tone {

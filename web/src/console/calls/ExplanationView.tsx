@@ -107,7 +107,7 @@ export function Decision({
       <Remedy explanation={explanation} called={called} />
       {notices.map(({reason, cause, remedy}) => (
         <Alert tone="warning" title={reason}>
-          <Prose text={`${cause} ${remedy}`} />
+          <Prose text={`${cause} Remedy: ${remedy}`} />
         </Alert>
       ))}
       {now && (

@@ -20,7 +20,7 @@ import {Bar, Stat, Page, Table, type Column} from "../ui/layout";
 import {WebhookWarnings} from "../webhooks/FailingReceivers";
 import {liveCalls, readyNodes} from "./ClusterPage";
 import {HealthWarnings} from "./health";
-import {NodeState, cluster} from "./status";
+import {NodeState, cluster, isLost} from "./status";
 
 const SHOWN_CALLS = 7;
 const SHOWN_REASONS = 4;
@@ -37,7 +37,7 @@ const NODE_COLUMNS: Column<Member>[] = [
     ),
   },
   {title: "State", cell: (member) => <NodeState member={member} />},
-  {title: "Calls", cell: (member) => number(liveCalls([member]))},
+  {title: "Calls", cell: (member) => (isLost(member) ? NONE : number(liveCalls([member])))},
   {title: "Lag", cell: (member) => member.lag},
 ];
 

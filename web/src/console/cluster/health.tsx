@@ -133,7 +133,8 @@ function warningRow(problem: Problem) {
   return (
     <details key={keyOf(problem)} class="list-group-item">
       <summary>
-        <Badge tone="warning">{problem.check}</Badge> <Prose text={sentence(first)} />
+        <Badge tone="warning">{problem.check}</Badge> {isOver(problem) && `Until ${dayAndTime(problem.at)}: `}
+        <Prose text={sentence(first)} />
       </summary>
       <Prose text={rest.length > 0 ? `${rest.join(" ").replace(/\.?$/, ".")} ` : ""} />
       <Remedy problem={problem} />

@@ -37,7 +37,7 @@ const COLUMNS: Column<Attendee>[] = [
     title: "State",
     cell: ({state}) => <Badge tone={state === "active" ? "success" : "secondary"}>{capitalized(state)}</Badge>,
   },
-  {title: "Joined", optional: true, cell: ({joinedAt}) => joinedAt && <Age at={joinedAt} />},
+  {title: "Connected", optional: true, cell: ({joinedAt}) => joinedAt && <Age at={joinedAt} />},
 ];
 
 /** Asks for the API secret, and signs a token for one room. */
