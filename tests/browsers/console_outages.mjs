@@ -5,7 +5,7 @@ import {execFileSync} from "node:child_process";
 import {isDeepStrictEqual} from "node:util";
 import {HTTP_URL, until} from "../sdks/clients.mjs";
 import {browser, button, dialog, field, inspect, open, page, problems, see} from "./console/browser.mjs";
-import {api} from "./console/traffic.mjs";
+import {api, rejectedCall} from "./console/traffic.mjs";
 
 const tandem = (...words) => String(execFileSync(process.env.TANDEM, words));
 const card = (id) => page.locator(".card", {has: page.getByRole("heading", {name: `Node ${id}`, exact: true})});
@@ -79,6 +79,11 @@ async function lastDrain() {
   await page.keyboard.press("Escape");
   await act(2, "Drain", "Reject all new calls");
   await see("No node takes new calls");
+  const {call_id} = await rejectedCall((await api("ClusterStatus")).members[1], "draining");
+  await open(`calls/${call_id}`);
+  await see("Drained or stopped: draining");
+  await see("The gateway was drained or stopped.");
+  await open("cluster");
   for (const id of [1, 2, 3]) await act(id, "Undrain");
   await gone("No node takes new calls");
   assert.equal((await loadOf(3)).state, "ready");

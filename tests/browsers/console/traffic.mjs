@@ -84,6 +84,12 @@ export async function startCall({http}, number) {
   return (await api("ListCalls", filter)).calls[0];
 }
 
+/** Places a call that a node rejects for a reason, and returns its record. */
+export async function rejectedCall({http}, reason) {
+  await callUntil({reason}, () => sipp(http.split(":")[0], "+493055501", 1, 1));
+  return (await api("ListCalls", {reason})).calls[0];
+}
+
 /** Calls again until a record matches the filter, because a node on a busy machine may answer with 503. */
 function callUntil(filter, call) {
   let polls = 0;

@@ -9,10 +9,10 @@ use tandem_dispatch::{
     RuleLinks, policy_tests,
 };
 use tandem_model::{
-    Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, Expectation, InboundTrunk,
-    InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, PolicyTest, Residency, RoomOptions,
-    RuleExit, RuleHop, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, Stamps, Timestamp,
-    TrunkId,
+    AllowedAddress, Attributes, DispatchRule, DispatchRuleId, DispatchRuleSpec, Expectation,
+    InboundTrunk, InboundTrunkSpec, MediaEncryption, PhoneNumber, PinTag, PolicyTest, Residency,
+    RoomOptions, RuleExit, RuleHop, RuleKind, RuleOptions, RuleScope, Sealed, SealedPin, Stamps,
+    Timestamp, TrunkId,
 };
 
 const NUMBER: &str = "+4930100";
@@ -208,12 +208,13 @@ fn cause_names_a_missing_key_and_voicemail() {
 
 #[test]
 fn remedy_skips_a_rule_that_rejects() {
-    let remedy = |attributes, called| {
+    let remedy = |attributes, called, network: &str| {
         let trunk = InboundTrunk {
             id: TrunkId::from_random(1),
             stamps: Stamps::default(),
             spec: InboundTrunkSpec {
                 numbers: vec![PhoneNumber::new("+49301*")],
+                allowed_addresses: vec![AllowedAddress::try_new(network).expect("a network")],
                 ..InboundTrunkSpec::default()
             },
         };
@@ -228,11 +229,15 @@ fn remedy_skips_a_rule_that_rejects() {
         let routed = routing.route(&other, &CallPathInput::default(), |_| true);
         routing.explain(&other, &routed).remedy
     };
-    // The first number lacks a rule, and the second a trunk too.
-    for called in ["+4930101", "+4930201"] {
-        let usual = remedy(&[], called);
+    // All lack a rule. The second also lacks a trunk, and the third has one that does not admit its source.
+    for (called, network) in [
+        ("+4930101", "192.0.2.0/24"),
+        ("+4930201", "192.0.2.0/24"),
+        ("+4930101", "198.51.100.0/24"),
+    ] {
+        let usual = remedy(&[], called, network);
         assert!(usual.contains("SDR_main"), "{usual}");
-        let remedy = remedy(&[("route.refuse", "486")], called);
+        let remedy = remedy(&[("route.refuse", "486")], called, network);
         assert!(
             remedy.contains("reate a dispatch rule") && !remedy.contains("SDR_main"),
             "{remedy}"
