@@ -181,6 +181,17 @@ class Node(Api):
         shutil.rmtree(self.storage)
         shutil.copytree(copy, self.storage)
 
+    def stored_files(self):
+        """Returns the content of each file in the data directory, by its path."""
+        def read_all():
+            # A running node moves files. Skipping one could miss its content under the new name, so all are read again.
+            try:
+                return {path: path.read_bytes() for path in self.storage.rglob("*") if path.is_file()}
+            except FileNotFoundError:
+                return None
+
+        return until(f"the files of {self} stay while they are read", read_all)
+
     def log_lines(self):
         return self.log_file.read_text(errors="replace").splitlines() if self.log_file.exists() else []
 

@@ -52,8 +52,7 @@ def amplitude(frame, hertz):
 
 def tones_on_disk(node):
     """Returns the frequencies in each WAV file below a node's directory, whatever its name is."""
-    files = {path: path.read_bytes() for path in node.storage.rglob("*") if path.is_file()}
-    return {path: tones_in(octets) for path, octets in files.items() if octets.startswith(b"RIFF")}
+    return {path: tones_in(octets) for path, octets in node.stored_files().items() if octets.startswith(b"RIFF")}
 
 
 class Caller(FollowingPhone):

@@ -141,8 +141,8 @@ def assert_knows_nothing(node):
     calls = node.insist("Admin/ListCalls", lambda: {"node_id": node.number})["calls"]
     digits = CALLER.lstrip("+")
     assert digits not in json.dumps(calls), f"{node} has the records {calls}"
-    for file in [node.log_file, *node.storage.rglob("*")]:
-        assert not file.is_file() or digits.encode() not in file.read_bytes(), f"{file} has the number"
+    for file, octets in (node.stored_files() | {node.log_file: node.log_file.read_bytes()}).items():
+        assert digits.encode() not in octets, f"{file} has the number"
 
 
 TESTS = [bound_calls_stay, nearest_worker]
