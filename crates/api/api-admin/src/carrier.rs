@@ -11,7 +11,6 @@ use tandem_api_base::context::Context;
 use tandem_api_base::{ApiError, Code, Handles, Outcome};
 use tandem_catalog::ProjectCatalog;
 use tandem_control_plane::ControlPlane;
-use tandem_dispatch::placement::GatewayState;
 use tandem_membership::nodes::{NodeInfo, Nodes, SipAddress};
 use tandem_model::{InboundTrunk, Residency, TrunkId};
 use tandem_wire::admin as wire;
@@ -44,12 +43,12 @@ impl CarrierService {
             "" => None,
             id => Some(inbound_trunk(&catalog, id)?),
         };
-        let (gateways, unready) = trunk
+        let (gateways, unknown) = trunk
             .map_or(Residency::ANYWHERE, InboundTrunk::residency)
             .intersection(&catalog.residency())
             .map(|regions| self.gateways(&regions))
             .unwrap_or_default();
-        let mut settings = settings(&gateways, unready);
+        let mut settings = settings(&gateways, unknown);
         match trunk {
             Some(trunk) if catalog.is_lent(&trunk.id) => {
                 settings.notes = vec![
@@ -63,18 +62,19 @@ impl CarrierService {
         Ok(settings.into())
     }
 
-    /// The ready gateways in some regions, and the number of the others there.
+    /// The gateways in some regions, and the number of those there that this node has never heard.
+    ///
+    /// Drained and absent ones count, because a carrier's settings outlast a restart or an outage.
     fn gateways(&self, regions: &Residency) -> (Vec<NodeInfo>, usize) {
-        let mut gateways = self.nodes.running_gateways();
+        let mut gateways = self.nodes.gateways();
         gateways.retain(|gateway| regions.allows(gateway.region.as_ref()));
-        let ready: Vec<_> = gateways
+        let known: Vec<_> = gateways
             .iter()
-            .filter(|gateway| matches!(gateway.state, GatewayState::Ready(_)))
             .filter_map(|gateway| self.nodes.heartbeat_of(gateway.node))
             .map(|(heartbeat, _)| heartbeat.facts)
             .collect();
-        let unready = gateways.len() - ready.len();
-        (ready, unready)
+        let unknown = gateways.len() - known.len();
+        (known, unknown)
     }
 }
 
@@ -89,7 +89,7 @@ fn inbound_trunk<'a>(catalog: &'a ProjectCatalog, id: &str) -> Result<&'a Inboun
         })
 }
 
-fn settings(gateways: &[NodeInfo], unready: usize) -> wire::CarrierSettings {
+fn settings(gateways: &[NodeInfo], unknown: usize) -> wire::CarrierSettings {
     let mut uris = Vec::new();
     let mut ips = BTreeSet::new();
     let mut rtp_ports = BTreeSet::new();
@@ -109,9 +109,9 @@ fn settings(gateways: &[NodeInfo], unready: usize) -> wire::CarrierSettings {
         (uri.kind.clone(), transport, uri.uri.clone())
     });
     uris.dedup();
-    let incomplete = (unready > 0).then(|| {
-        let all = gateways.len() + unready;
-        format!("These lists lack {unready} of {all} gateways, which are drained, starting or away. Read them again when all are ready, or your carrier's firewall will block those.")
+    let incomplete = (unknown > 0).then(|| {
+        let all = gateways.len() + unknown;
+        format!("These lists lack {unknown} of {all} gateways, which this node has not heard since it started. Read them again when all are ready, or your carrier's firewall will block those.")
     });
     wire::CarrierSettings {
         notes: obstacle(&uris, &ips)
@@ -148,7 +148,7 @@ fn obstacle(uris: &[wire::CarrierUri], ips: &BTreeSet<IpAddr>) -> Option<&'stati
     };
     if uris.is_empty() {
         Some(
-            "No ready gateway in the regions of this trunk reports an address. Start one, or set its sip.advertised_ip.",
+            "No gateway in the regions of this trunk reports an address. Start one, or set its sip.advertised_ip.",
         )
     } else if ips.iter().all(is_inner) {
         Some(

@@ -39,3 +39,17 @@ fn list_follows_gateways_without_quorum() {
     wait_until_listed(&cluster, &[0]);
     assert_eq!(list(&cluster, "region-2")["away_node_ids"], json!(["3"]));
 }
+
+#[test]
+fn carrier_gets_drained_and_absent_gateways() {
+    let mut cluster = Cluster::start();
+    wait_until_listed(&cluster, &[0, 1, 2]);
+    cluster.tandem(0, &["cluster", "drain", "2"]);
+    cluster.kill(2);
+    wait_until_listed(&cluster, &[0]);
+
+    let settings = cluster.ask(0, "tandem.admin.v1.Admin/GetCarrierSettings", &json!({}));
+
+    let all = [0, 1, 2].map(|node| cluster.ip(node));
+    assert_eq!(settings["source_ips"], json!(all));
+}
