@@ -71,7 +71,10 @@ const SUITE_SOURCES: &[(&str, &[&str])] = &[
             "tests/kit/",
         ],
     ),
-    ("packages", &["tests/deployment/", "cluster/"]),
+    (
+        "packages",
+        &["tests/deployment/", "tests/book/reader.py", "cluster/"],
+    ),
     (
         "peers",
         &[
@@ -257,7 +260,7 @@ pub(crate) fn ci(_: &[&str]) -> bool {
 }
 
 /// The steps that `nightly` runs after `ci` and before [`NEWEST_SDKS`], by name.
-const NIGHTLY_STEPS: [(&str, &str); 9] = [
+const NIGHTLY_STEPS: [(&str, &str); 10] = [
     (
         "docs",
         "env RUSTDOCFLAGS=-Dwarnings cargo doc --workspace --no-deps --quiet",
@@ -277,6 +280,7 @@ const NIGHTLY_STEPS: [(&str, &str); 9] = [
         "release-packages",
         "tests/deployment/packages target/packages",
     ),
+    ("install", "tests/deployment/install"),
 ];
 const NEWEST_SDKS: &str = "newest-sdks";
 

@@ -47,10 +47,15 @@ const GROUPS: &[Group] = &[
                 "cluster/packages/build",
                 "Builds the static binary, the .deb, the image and the chart",
             ),
+            Task::script(
+                "long install",
+                "tests/deployment/install",
+                "`cargo install --git` of the last commit, and the README's first call; arguments go to cargo install",
+            ),
             Task::function(
                 "nightly",
                 checks::nightly,
-                "`ci`, then cargo doc, the fuzzers, more seeds, release packages and the newest SDKs; name steps to run only those",
+                "`ci`, then cargo doc, the fuzzers, more seeds, release packages, cargo install and the newest SDKs; name steps to run only those",
             ),
         ],
     },
@@ -181,6 +186,11 @@ const GROUPS: &[Group] = &[
                 "test packages",
                 "tests/deployment/packages",
                 "Installs the packages, and runs nodes from them; needs root or sudo",
+            ),
+            Task::script(
+                "test first-call",
+                "tests/deployment/first-call",
+                "The part of `test packages` that makes the README's first call outside the clone, with any `BINARY`",
             ),
             Task::script(
                 "test deployment",
