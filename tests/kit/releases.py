@@ -1,4 +1,5 @@
 """The releases in the repository's history, and the upgrade from one of them."""
+import re
 import subprocess
 import sys
 
@@ -6,11 +7,22 @@ from kit import ROOT
 from kit.node import binary
 
 
+def former_release():
+    """Returns the version of the release that this build must run beside.
+
+    The newest fixture does not tell, because it is the build's own while a release is prepared. Nor does the build's version, which
+    stays the same after the release.
+    """
+    schema = (ROOT / "crates/cluster/consensus/src/schema/mod.rs").read_text()
+    return re.search(r'OLDEST_PEER_RELEASE: &str = "(.+)"', schema)[1]
+
+
 def release_commit():
-    """Returns the latest commit that has written a release's fixture. Unlike a tag, every full clone has it."""
-    command = ["git", "log", "-1", "--format=%h", "--no-renames", "--diff-filter=AM", "--", "tests/releases/*/answers.json"]
+    """Returns the latest commit that has written the former release's fixture. Unlike a tag, every full clone has it."""
+    fixture = f"tests/releases/{former_release()}/answers.json"
+    command = ["git", "log", "-1", "--format=%h", "--no-renames", "--diff-filter=AM", "--", fixture]
     commit = subprocess.check_output(command, cwd=ROOT, text=True).strip()
-    return commit or sys.exit("No commit has added a fixture to tests/releases: use a full clone, or set OLD to the binary of a release.")
+    return commit or sys.exit(f"No commit has added {fixture}: use a full clone, or set OLD to the binary of that release.")
 
 
 def upgrade(node):
