@@ -11,7 +11,7 @@ import wave
 
 from kit.api import Api, ApiKey
 from kit.resources import free_port
-from kit.sip import FollowingPhone
+from kit.sip import FollowingPhone, Phone
 from kit.wait import until
 from kit.webhooks import Webhooks
 
@@ -32,6 +32,9 @@ MAX_GAP_SECONDS = 5
 # A crash may lose the last second of a file.
 MAX_UNRECORDED_SECONDS = 1.5
 NORMAL_ENDS = {"caller-hangup", "other-party-hangup"}
+OWN_ROOM = {"dispatch_rule_individual": {"room_prefix": "call-"}}
+
+Flow = collections.namedtuple("Flow", "project caller callee")
 
 _serials = itertools.count()
 
@@ -54,6 +57,15 @@ class Menu(http.server.BaseHTTPRequestHandler):
         self.wfile.write(f"<Response>{self.DOCUMENTS[self.path]}</Response>".encode())
 
 
+class FailingCarrier(FollowingPhone):
+    """Gives every INVITE a status after which a route set tries its next trunk."""
+
+    def react(self, message):
+        Phone.react(self, message)
+        if message.method == "INVITE":
+            self.respond(message, 503)
+
+
 class Project(Api):
     """A project whose receiver of webhooks is down. `phones` has one phone for each of its calls."""
 
@@ -69,6 +81,10 @@ class Project(Api):
     def webhook_ids(self, state):
         request = {"filter": {"state": state}, "limit": 1000}
         return {event["id"] for event in self.api("Admin/ListWebhookEvents", request)["events"]}
+
+    def path(self, phone):
+        """Returns the exits by which a phone's call has left its rules."""
+        return [hop["exit"] for call in self.calls("all") if call["sip_call_id"] == phone.dialog.call_id for hop in call.get("path", [])]
 
     def recordings(self):
         return self.api("Egress/ListEgress", {})["items"]
@@ -151,6 +167,8 @@ class Traffic(contextlib.ExitStack):
         self.callers = []
         self.callees = []
         self.in_menu = {}
+        self.flows = []
+        self.failing_carriers = []
         self.recorded = []
 
     def lend(self, project, kind, value):
@@ -158,12 +176,12 @@ class Traffic(contextlib.ExitStack):
             self.lent[kind]["values"].append(value)
             self.operator.api("Admin/UpdateProject", {"id": project.id, "settings": self.lent})
 
-    def new_number(self, project, attributes=None):
-        """Returns a number whose callers meet in one room, and get these attributes."""
+    def new_number(self, project, attributes=None, rooms=None):
+        """Returns a number whose callers get these attributes. They meet in one room, unless `rooms` has another kind of rule."""
         number = f"+1510555{next(_serials):04}"
         self.lend(project, "numbers", number)
         project.api("SIP/CreateSIPInboundTrunk", {"trunk": {"numbers": [number], "allowed_addresses": [self.ip]}})
-        rule = {"numbers": [number], "attributes": attributes or {}, "rule": {"dispatch_rule_callee": {}}}
+        rule = {"numbers": [number], "attributes": attributes or {}, "rule": rooms or {"dispatch_rule_callee": {}}}
         project.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": rule})
         self.cluster.await_same_revision()
         return number
@@ -179,10 +197,20 @@ class Traffic(contextlib.ExitStack):
         self.callers += phones
         return phones
 
-    def add_forwarded_call(self, project, node):
+    def new_trunk(self, phone):
+        trunk = {"address": phone.address, "numbers": ["+15105559999"], **self.trunk_fields}
+        return self.operator.api("SIP/CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
+
+    def new_route_set(self, callee):
+        """Returns a route set whose first trunk fails, and whose second one leads to `callee`."""
+        failing = self.enter_context(FailingCarrier("failing-carrier", None, self.ip))
+        self.failing_carriers.append(failing)
+        targets = [{"trunk_id": self.new_trunk(phone), "priority": priority} for priority, phone in enumerate([failing, callee])]
+        return self.operator.api("Admin/CreateRouteSet", {"route_set": {"routes": [{"targets": targets}]}})["id"]
+
+    def add_forwarded_call(self, project, node, new_carrier):
         callee = self.new_phone(project, node)
-        trunk = {"address": callee.address, "numbers": ["+15105559999"], **self.trunk_fields}
-        carrier = self.operator.api("SIP/CreateSIPOutboundTrunk", {"trunk": trunk})["sip_trunk_id"]
+        carrier = new_carrier(callee)
         self.lend(project, "carriers", carrier)
         # The account has no registered phone, so the call goes to the fallback at once.
         user = f"absent{next(_serials)}"
@@ -198,10 +226,28 @@ class Traffic(contextlib.ExitStack):
         phone.press(1)
         until("the caller is at the second level", lambda: len(self.menu.visits[number]) == 2)
 
+    def add_caller_in_flow(self, project, node):
+        """The caller waits at the second rule of a call flow, whose key 2 forwards it through a route set."""
+        callee = self.new_phone(project, node)
+        carrier = self.new_route_set(callee)
+        self.lend(project, "carriers", carrier)
+        name = f"sales{next(_serials)}"
+        menu = {"tandem.menu.prompt": "Press a key", "tandem.menu.timeout": "1h"}
+        sales = menu | {"tandem.target_only": "true", "tandem.menu.key.2": f"number:{callee.user}", "tandem.route.trunk": carrier}
+        project.api("SIP/CreateSIPDispatchRule", {"dispatch_rule": {"name": name, "attributes": sales, "rule": OWN_ROOM}})
+        number = self.new_number(project, menu | {"tandem.menu.key.1": f"rule:{name}"}, OWN_ROOM)
+        caller = self.new_phone(project, node).dial(number)
+        until("the first rule speaks", lambda: caller.heard_at)
+        caller.press(1)
+        until("the caller is at the second rule", lambda: project.path(caller) == ["key-1"])
+        self.flows.append(Flow(project, caller, callee))
+
     def add_calls(self, project, node, other):
         """Starts a call of each kind at `node`. The partners of its callers are at the node `other`."""
         self.add_caller_in_menu(project, node)
-        self.add_forwarded_call(project, node)
+        self.add_caller_in_flow(project, node)
+        self.add_forwarded_call(project, node, self.new_trunk)
+        self.add_forwarded_call(project, node, self.new_route_set)
         # A room is at the node of its first caller, so there is one at each.
         self.add_conversation(project, [other, node])
         self.recorded += self.add_conversation(project, [node, other], {"sip.recording": "true"})
@@ -224,7 +270,7 @@ class Traffic(contextlib.ExitStack):
             phone.await_audio()
 
     def live_phones(self):
-        return [*self.callers, *self.callees, *self.in_menu.values()]
+        return [*self.callers, *self.callees, *self.in_menu.values(), *(flow.caller for flow in self.flows)]
 
     def expect_calls_to_leave(self, node):
         until(f"all calls have left {node}", lambda: all(phone.dialog.peer != node.sip_address for phone in self.live_phones()))
@@ -239,10 +285,16 @@ class Traffic(contextlib.ExitStack):
             until("the menu gets the choice", lambda: len(visits) > 2)
             assert visits == [("/main", None), ("/sales", "1"), ("/choice", "2")], visits
             phone.await_audio()
-        for phone in [*self.callers, *self.in_menu.values()]:
+        for _, caller, callee in self.flows:
+            caller.press(2)
+            until("the call flow reaches its callee", lambda: callee.heard_at)
+            caller.await_audio()
+        for carrier in self.failing_carriers:
+            assert any(message.method == "INVITE" for message in carrier.unread), "a route set has skipped its first trunk"
+        for phone in [*self.callers, *self.in_menu.values(), *(flow.caller for flow in self.flows)]:
             phone.dialog.hang_up()
             phone.close()
-        for phone in self.callees:
+        for phone in [*self.callees, *(flow.callee for flow in self.flows)]:
             phone.dialog.gets("BYE")
             phone.close()
 
@@ -266,6 +318,8 @@ class Traffic(contextlib.ExitStack):
             records = project.expect_records(self.cluster.running())
             unrecorded = max(unrecorded, *self.unrecorded_seconds(project, records))
             webhooks += project.expect_webhooks(receiver)
+        for project, caller, _ in self.flows:
+            assert project.path(caller) == ["key-1", "key-2"], project.path(caller)
         gap = max(phone.longest_gap for phone in self.callers + self.callees)
         calls = sum(len(project.phones) for project in self.projects)
         summary = f"{calls} calls, {webhooks} webhooks, longest gap {gap:.1f} s, at most {unrecorded:.1f} s of a call not recorded"
