@@ -1,5 +1,6 @@
 //! Sends and receives the audio of many streams on one thread, in real time.
 
+use std::collections::HashMap;
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
@@ -38,6 +39,15 @@ pub struct Stream {
     pub keys: Option<SrtpKeys>,
 }
 
+/// A new destination for the audio of a stream.
+#[derive(Clone, Copy, Debug)]
+pub struct Redirect {
+    /// The address of the stream's socket.
+    pub local: SocketAddr,
+    /// Replaces [`Stream::remote`].
+    pub remote: SocketAddr,
+}
+
 /// The audio to send.
 #[derive(Clone, Copy, Debug)]
 pub struct Pattern {
@@ -57,6 +67,8 @@ pub struct Pump {
     epoll: Epoll,
     senders: Vec<StreamSender>,
     receivers: Vec<StreamReceiver>,
+    /// The index of each stream, by the address of its socket.
+    indexes: HashMap<SocketAddr, usize>,
     epoch: Instant,
     delays: Histogram,
     ready: Vec<EpollEvent>,
@@ -84,9 +96,11 @@ impl Pump {
         let epoll = Epoll::new(EpollCreateFlags::EPOLL_CLOEXEC)?;
         let mut senders = Vec::new();
         let mut receivers = Vec::new();
+        let mut indexes = HashMap::new();
         for (index, stream) in (0_u32..).zip(streams) {
             let event = EpollEvent::new(EpollFlags::EPOLLIN, index.into());
             epoll.add(&stream.socket, event)?;
+            indexes.insert(stream.socket.local_addr()?, senders.len());
             let partner = u32::try_from(stream.partner).unwrap_or(u32::MAX);
             let burst_codec = pattern.bursts.then_some(pattern.codec);
             receivers.push(StreamReceiver::new(index, partner, burst_codec));
@@ -97,6 +111,7 @@ impl Pump {
             epoll,
             senders,
             receivers,
+            indexes,
             epoch: Instant::now(),
             delays: Histogram::default(),
             ready: vec![EpollEvent::empty(); READY],
@@ -110,6 +125,18 @@ impl Pump {
     ///
     /// Measures the processor time of `server` from the end of the warm-up to the last packet.
     pub fn run(&mut self, server: Option<&Meter>, mut meanwhile: impl FnMut()) -> MediaReport {
+        self.run_with_redirects(server, || {
+            meanwhile();
+            Vec::new()
+        })
+    }
+
+    /// Like [`Self::run`], and follows the redirects that `meanwhile` returns.
+    pub fn run_with_redirects(
+        &mut self,
+        server: Option<&Meter>,
+        mut meanwhile: impl FnMut() -> Vec<Redirect>,
+    ) -> MediaReport {
         go_first();
         self.forget_what_waits();
         self.epoch = Instant::now();
@@ -128,7 +155,7 @@ impl Pump {
             }
             self.send(step);
             self.receive();
-            meanwhile();
+            self.follow(&meanwhile());
         }
         let spent = read().zip(from).map(|(until, from)| until.since(from));
         let forwarded = self.received() - forwarded_from;
@@ -140,9 +167,18 @@ impl Pump {
             }
             self.wait_for(step);
             self.receive();
-            meanwhile();
+            self.follow(&meanwhile());
         }
         self.report(forwarded, spent, spent_in)
+    }
+
+    fn follow(&mut self, redirects: &[Redirect]) {
+        for redirect in redirects {
+            // A call whose partner was not answered has no stream.
+            if let Some(index) = self.indexes.get(&redirect.local) {
+                self.senders[*index].stream.remote = redirect.remote;
+            }
+        }
     }
 
     fn wait_for(&mut self, step: u32) {
@@ -242,8 +278,9 @@ impl Pump {
         };
         let mut report = MediaReport::new(self.pattern, self.sent, expected);
         report.epoch = Some(self.epoch);
+        let counted = self.epoch + self.pattern.warm_up..self.epoch + self.pattern.time;
         for receiver in &self.receivers {
-            report.add(receiver);
+            report.add(receiver, &counted);
         }
         report.finish(&self.delays, self.most_behind);
         if let Some(spent) = spent {

@@ -1,5 +1,6 @@
 //! Evaluates the packets that one stream receives.
 
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use tandem_audio::{Decoder, EDGE_FRAME};
@@ -32,6 +33,7 @@ pub struct StreamReceiver {
     newest: Option<RtpHeader>,
     /// The index and the timestamp of the partner's last packet.
     last: Option<(u32, u32)>,
+    first_received_at: Option<Instant>,
     received_at: Option<Instant>,
     fillers_in_row: u32,
     quiet_frames: u32,
@@ -85,6 +87,7 @@ impl StreamReceiver {
             stats: None,
             newest: None,
             last: None,
+            first_received_at: None,
             received_at: None,
             fillers_in_row: 0,
             quiet_frames: QUIET_FRAMES,
@@ -120,6 +123,17 @@ impl StreamReceiver {
     #[must_use]
     pub fn counts(&self) -> Counts {
         self.counts
+    }
+
+    /// The longest time without the partner's packets, also before the first and after the last one of this period.
+    #[must_use]
+    pub fn longest_silence(&self, period: &Range<Instant>) -> Duration {
+        let first = self.first_received_at.unwrap_or(period.end);
+        let last = self.received_at.unwrap_or(period.start);
+        self.counts
+            .longest_gap
+            .max(first.saturating_duration_since(period.start))
+            .max(period.end.saturating_duration_since(last))
     }
 
     /// The number of missing sequence numbers.
@@ -213,6 +227,7 @@ impl StreamReceiver {
     }
 
     fn note_gap(&mut self, now: Instant) {
+        self.first_received_at.get_or_insert(now);
         if let Some(before) = self.received_at.replace(now) {
             let gap = now.saturating_duration_since(before);
             self.counts.longest_gap = self.counts.longest_gap.max(gap);
@@ -298,6 +313,13 @@ mod tests {
             (1, 1, 1)
         );
         assert_eq!(counts.longest_gap, Duration::from_millis(100));
+        // The partner's first counted packet has arrived after 150 ms, and its last one after 310 ms.
+        let ms = Duration::from_millis;
+        let silence_in =
+            |start, end| receiver.longest_silence(&(epoch + ms(start)..epoch + ms(end)));
+        assert_eq!(silence_in(100, 330), ms(100));
+        assert_eq!(silence_in(0, 330), ms(150));
+        assert_eq!(silence_in(100, 1000), ms(690));
         assert_eq!(delays.total(), 4);
         assert!(
             (delays.longest_ms() - 50.0).abs() < 0.01,

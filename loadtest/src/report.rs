@@ -1,6 +1,7 @@
 //! The results of a run, as text and as JSON.
 
 use std::fmt;
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use serde::Serialize;
@@ -68,6 +69,8 @@ pub struct Times {
     pub delay_max_ms: f64,
     /// The longest gap between two packets of a partner, over all streams. Not measured with bursts.
     pub longest_gap_ms: f64,
+    /// The same, including the time before a stream's first packet and after its last one.
+    pub longest_silence_ms: f64,
     /// Packets that arrived 30 ms or more after the previous one of their stream.
     pub held_up: u64,
     /// The highest interarrival jitter (RFC 3550) of a stream.
@@ -102,7 +105,7 @@ impl MediaReport {
         }
     }
 
-    pub(crate) fn add(&mut self, receiver: &StreamReceiver) {
+    pub(crate) fn add(&mut self, receiver: &StreamReceiver, counted: &Range<Instant>) {
         let counts = receiver.counts();
         self.streams += 1;
         self.dead += u64::from(counts.marked == 0);
@@ -117,6 +120,8 @@ impl MediaReport {
         let gap = counts.longest_gap.as_secs_f64() * 1000.0;
         if self.marker == "stamps" {
             self.times.longest_gap_ms = self.times.longest_gap_ms.max(gap);
+            let silence = receiver.longest_silence(counted).as_secs_f64() * 1000.0;
+            self.times.longest_silence_ms = self.times.longest_silence_ms.max(silence);
             self.times.held_up += counts.held_up;
         }
         self.times.jitter_max_ms = self.times.jitter_max_ms.max(receiver.jitter_ms());

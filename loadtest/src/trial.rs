@@ -47,6 +47,12 @@ pub struct Signalling {
     pub dropped: usize,
     /// Calls that were refused or not answered.
     pub failed: usize,
+    /// The indexes of those calls.
+    pub unanswered: Vec<usize>,
+    /// Calls that a re-INVITE has moved to another server.
+    pub moved: usize,
+    /// Calls whose BYE has got a 2xx.
+    pub hung_up: usize,
     /// Retransmitted requests.
     pub retransmitted: u64,
     /// The median time from INVITE to 200.
@@ -86,15 +92,19 @@ impl Trial {
         uac.place_all();
         let streams = connect(&uac, sockets, self.plan.per_room == 2);
         ensure!(
-            !streams.is_empty(),
+            uac.setup().total() > 0,
             "no call was answered: {:?}",
             uac.states().next()
         );
         let mut pump = Pump::new(streams, self.pattern)?;
-        let mut media = pump.run(self.server.as_ref(), || uac.poll());
+        let mut media = pump.run_with_redirects(self.server.as_ref(), || {
+            uac.poll();
+            uac.take_redirects()
+        });
         let during = self.held();
-        let signalling = self.signalling(&uac);
+        let mut signalling = self.signalling(&uac);
         uac.end_all();
+        signalling.hung_up = uac.hung_up();
         let silent = signalling.calls.saturating_sub(signalling.answered);
         media.dead += silent as u64;
         let after = self.held();
@@ -120,6 +130,9 @@ impl Trial {
             answered,
             dropped,
             failed: self.plan.calls - answered - dropped,
+            unanswered: uac.unanswered(),
+            moved: uac.moved(),
+            hung_up: uac.hung_up(),
             retransmitted: uac.retransmitted(),
             setup_p50_ms: uac.setup().percentile_ms(0.5),
             setup_p99_ms: uac.setup().percentile_ms(0.99),

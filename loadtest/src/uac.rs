@@ -1,4 +1,4 @@
-//! A caller for many calls over UDP, with INVITE, ACK and BYE only.
+//! A caller for many calls over UDP, with INVITE, ACK and BYE only. It follows re-INVITEs to other servers.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -11,6 +11,7 @@ use tandem_rtp_proto::sdp::{AudioStream, Encryption, Policy, Session};
 use tandem_rtp_proto::srtp::{Seed, Suite};
 
 use crate::histogram::Histogram;
+use crate::pump::Redirect;
 use crate::sip::{Dialog, Incoming, MAX_DATAGRAM, Response, Socket, T1, TIMER_B, filled};
 
 /// The maximum wait for the socket.
@@ -54,6 +55,9 @@ pub struct Uac {
     open: usize,
     setup: Histogram,
     retransmitted: u64,
+    /// The number of BYEs that have got a 2xx.
+    hung_up: usize,
+    redirects: Vec<Redirect>,
 }
 
 /// Calls per second between the first INVITE and the last.
@@ -70,6 +74,11 @@ struct Call {
     state: State,
     session: Session,
     dialog: Dialog,
+    /// The local address for audio.
+    rtp: SocketAddr,
+    /// The destination of requests: the plan's target, or the source of the last re-INVITE.
+    peer: SocketAddr,
+    was_answered: bool,
     /// The INVITE, and later the BYE.
     request: String,
     began: Instant,
@@ -119,6 +128,9 @@ impl Uac {
                 session,
                 request: dialog.request("INVITE", "", "application/sdp", &offer),
                 dialog,
+                rtp: *rtp,
+                peer: plan.target,
+                was_answered: false,
                 began: now,
                 resend: None,
             }
@@ -134,6 +146,8 @@ impl Uac {
             open: 0,
             setup: Histogram::default(),
             retransmitted: 0,
+            hung_up: 0,
+            redirects: Vec::new(),
         })
     }
 
@@ -267,6 +281,34 @@ impl Uac {
         self.retransmitted
     }
 
+    /// The indexes of the calls whose INVITE has got no 2xx.
+    #[must_use]
+    pub fn unanswered(&self) -> Vec<usize> {
+        (0..self.calls.len())
+            .filter(|index| !self.calls[*index].was_answered)
+            .collect()
+    }
+
+    /// The number of calls that are now at another server than the plan's target.
+    #[must_use]
+    pub fn moved(&self) -> usize {
+        self.calls
+            .iter()
+            .filter(|call| call.peer != self.plan.target)
+            .count()
+    }
+
+    /// The number of calls whose BYE has got a 2xx.
+    #[must_use]
+    pub fn hung_up(&self) -> usize {
+        self.hung_up
+    }
+
+    /// The addresses for audio that re-INVITEs have offered since the last call of this method, oldest first.
+    pub fn take_redirects(&mut self) -> Vec<Redirect> {
+        std::mem::take(&mut self.redirects)
+    }
+
     fn place(&mut self, index: usize) {
         self.request(index, State::Calling);
     }
@@ -286,7 +328,7 @@ impl Uac {
         let call = &mut self.calls[index];
         call.state = state;
         call.began = now;
-        self.socket.send(&call.request, self.plan.target);
+        self.socket.send(&call.request, call.peer);
         self.repeat_after(index, now, T1);
     }
 
@@ -319,8 +361,8 @@ impl Uac {
             return;
         }
         self.retransmitted += 1;
-        self.socket
-            .send(&self.calls[index].request, self.plan.target);
+        let call = &self.calls[index];
+        self.socket.send(&call.request, call.peer);
     }
 
     fn handle(&mut self, message: &Incoming<'_>, source: SocketAddr) {
@@ -336,17 +378,47 @@ impl Uac {
             }
             Some(status) if message.is_cseq("BYE") && status >= 200 => {
                 if self.calls[index].state == State::Leaving {
+                    self.hung_up += usize::from(status < 300);
                     self.close(index, State::Ended);
                 }
             }
             Some(_) => {}
             None if message.is_cseq("ACK") => {}
+            None if message.is_cseq("INVITE") => self.on_reinvite(index, message, source),
             None => {
                 if message.is_cseq("BYE") && self.calls[index].state == State::Answered {
                     self.calls[index].state = State::Dropped;
                 }
                 self.socket.send(&message.ok(), source);
             }
+        }
+    }
+
+    fn on_reinvite(&mut self, index: usize, invite: &Incoming<'_>, source: SocketAddr) {
+        let call = &mut self.calls[index];
+        let reject = |status| invite.answer(status, "", "", "");
+        if !matches!(call.state, State::Answered | State::Leaving) {
+            return self.socket.send(&reject("481 Call Does Not Exist"), source);
+        }
+        let Ok(stream) = call.session.take_offer(invite.body().as_bytes()) else {
+            return self.socket.send(&reject("488 Not Acceptable Here"), source);
+        };
+        // An offer that was taken always has an answer.
+        let answer = call.session.answer(call.rtp).unwrap_or_default();
+        let contact = call.dialog.contact_line();
+        self.socket
+            .send(&invite.answer("200 OK", "", &contact, &answer), source);
+        self.redirects.push(Redirect {
+            local: call.rtp,
+            remote: stream.remote,
+        });
+        call.dialog.follow(invite);
+        let has_moved = call.peer != source;
+        call.peer = source;
+        // The former server may have failed before it has read the BYE.
+        if has_moved && call.state == State::Leaving {
+            call.request = call.dialog.request("BYE", "", "", "");
+            self.socket.send(&call.request, source);
         }
     }
 
@@ -360,6 +432,7 @@ impl Uac {
         }
         let is_first = call.state.is_open();
         if is_first && status < 300 {
+            call.was_answered = true;
             self.setup.add(call.began.elapsed());
             // A call with an unusable answer has no stream, which its user counts.
             let _ = call.session.take_answer(message.body().as_bytes());

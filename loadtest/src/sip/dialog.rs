@@ -89,6 +89,18 @@ impl Dialog {
         Ok(())
     }
 
+    /// Takes the Contact of a re-INVITE as the target of further requests (RFC 3261 §12.2.2).
+    pub(crate) fn follow(&mut self, invite: &Incoming<'_>) {
+        if let Some(contact) = invite.contact() {
+            contact.clone_into(&mut self.target);
+        }
+    }
+
+    /// The Contact header, with its line end.
+    pub(crate) fn contact_line(&self) -> String {
+        format!("Contact: <sip:phone@{}>\r\n", self.own)
+    }
+
     pub(crate) fn is_begun(&self) -> bool {
         !self.call_id.is_empty()
     }
@@ -126,7 +138,7 @@ impl Dialog {
             "" => String::new(),
             kind => format!("Content-Type: {kind}\r\n"),
         };
-        let lines = format!("Contact: <sip:phone@{}>\r\n{lines}{content}", self.own);
+        let lines = format!("{}{lines}{content}", self.contact_line());
         self.text(method, method, &lines, body)
     }
 
