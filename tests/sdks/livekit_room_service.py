@@ -50,7 +50,7 @@ async def main():
     service = lk.room
 
     async def raw(method, request, response):
-        grant = service._auth_header(api.VideoGrants(room_admin=True, room=ROOM))
+        grant = await service._auth_header(api.VideoGrants(room_admin=True, room=ROOM))
         return await service._client.request("RoomService", method, request, grant, response)
 
     anna, ben = await join("anna"), await join("ben")

@@ -2,6 +2,7 @@
 # A worker of @livekit/agents 1.9.0 (npm) tells the server nothing about a job after it has accepted it. It does not name the
 # running job when it registers again after a lost connection, and it does not report the end of the job.
 # Expected, as livekit-agents for Python does: `migrateJob` after the second registration, and `updateJob` at the end.
+# Version 1.12.0 sends both, but older workers are still in use.
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
