@@ -38,7 +38,7 @@ def blocks(page):
     text = page.read_text()
     found = blocks(SET_UP) if SET_UP_LINK in text else []
     note = ""
-    for part in re.finditer(r"<!-- test: (.*?) -->|^ *```(\w*)\n(.*?)^ *```", text, re.M | re.S):
+    for part in re.finditer(r"<!-- test: (.*?) -->|^ *```(\w*)\n(.*?)^ *```", text, re.MULTILINE | re.DOTALL):
         comment, language, code = part.groups()
         line = text.count("\n", 0, part.start()) + 1
         if comment and comment.startswith("stop, "):
@@ -111,9 +111,9 @@ class Reader:
         """Activates an environment of tests/setup, if it has the packages that the block names. No registry can be reached here."""
         programs = ROOT / "target/tools" / block.note.removeprefix("installs ") / "bin"
         self.variables["PATH"] = f"{programs}:{self.variables['PATH']}"
-        for package in re.search(r"^pip install (.+)", block.code, re.M)[1].split():
+        for package in re.search(r"^pip install (.+)", block.code, re.MULTILINE)[1].split():
             look_up = f"import importlib.metadata; importlib.metadata.version({package!r})"
-            if subprocess.run([programs / "python3", "-c", look_up]).returncode:
+            if subprocess.run([programs / "python3", "-c", look_up], check=False).returncode:
                 return f"{programs.parent} lacks the package {package}"
         return None
 
