@@ -1486,7 +1486,7 @@ pub struct GetCarrierSettingsRequest {
     #[prost(string, tag = "1")]
     pub trunk_id: ::prost::alloc::string::String,
 }
-/// The settings that a carrier needs to send calls. They cover the gateways in the regions of the trunk and of its project.
+/// The settings that a carrier needs to send calls. They cover the known gateways in the regions of the trunk and of its project.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CarrierSettings {
     /// Domains first, then floating addresses, then the addresses of single gateways.
