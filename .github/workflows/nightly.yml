@@ -11,7 +11,7 @@ permissions:
 jobs:
   nightly:
     runs-on: ubuntu-24.04
-    timeout-minutes: 300
+    timeout-minutes: 360
     # As in ci.yml, but without its cache: this run also shows that a bare machine gets the same result.
     container:
       image: rust:1.95-bookworm
