@@ -445,7 +445,7 @@ const GROUPS: &[Group] = &[
             Task::script(
                 "long soak",
                 "loadtest/scripts/soak",
-                "An hour of calls with audio on three nodes, at half of their limit; --help lists the options",
+                "An hour of calls with audio on three nodes, with stalls and kills; --help lists the options",
             ),
             Task::script(
                 "long misbehaviour",
