@@ -106,7 +106,7 @@ async def renewed_grants(http):
     first = api.AccessToken().with_identity("renewer").with_grants(grants).with_sip_grants(api.SIPGrants(admin=True, call=True))
     claims = api.TokenVerifier().verify(await expect(await connect(http, first.to_jwt()), "refresh_token"))
     assert claims.video.room_join and not claims.video.room_create
-    assert not claims.sip.admin and not claims.sip.call
+    assert claims.sip is None or not (claims.sip.admin or claims.sip.call)
 
 
 async def data_flood(receiver):
