@@ -33,6 +33,14 @@ impl<T: From<String>> List<T> {
         )
     }
 
+    /// For the numbers of a trunk. Those of an outbound trunk are caller IDs, and no filter.
+    pub(crate) fn parse_trunk_numbers(value: &str) -> Result<Self, String> {
+        Self::parse_or(
+            value,
+            "name at least one number; only an inbound trunk also takes any or none",
+        )
+    }
+
     /// For a list that grants only its entries. `none` is the list without any.
     pub(crate) fn parse_or_none(value: &str) -> Result<Self, String> {
         match value {

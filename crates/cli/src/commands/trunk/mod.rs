@@ -142,7 +142,7 @@ struct TrunkOptions {
     #[arg(long)]
     name: Option<String>,
     /// Your phone numbers, separated by commas. Inbound also +1510555*, FIRST..LAST, any or none
-    #[arg(long, alias = "number", value_parser = List::<String>::parse_filter)]
+    #[arg(long, alias = "number", value_parser = List::<String>::parse_trunk_numbers)]
     #[serde(serialize_with = "list")]
     numbers: Vec<List>,
     /// Username for digest authentication

@@ -431,6 +431,12 @@ fn star_is_a_number_only_of_outbound_calls() {
 }
 
 #[test]
+fn outbound_trunk_is_not_advised_to_take_any_number() {
+    let error = refusal(&User::new(), "trunk out update out --numbers []");
+    assert!(error.contains("only an inbound trunk"), "{error}");
+}
+
+#[test]
 fn callers_that_would_get_through_are_refused() {
     let user = User::new();
     user.run("trunk in create --name main --numbers +4930111222 --number-country DE");
