@@ -102,10 +102,7 @@ impl View {
         self.routing.store(Arc::new(routing));
         self.matcher.store(matcher);
         // Before the revision is published, so that a new webhook gets all events of each call that begins after it.
-        let has_webhooks = catalog
-            .of_each_project()
-            .any(|own| own.webhooks().len() > 0);
-        self.calls.set_events_enabled(has_webhooks);
+        self.calls.set_events_enabled(catalog.has_any_webhook());
         // Also before the revision, so that a key is refused by the time that its revocation is acknowledged.
         if !self.api_keys.borrow().is_clone_of(catalog.api_keys()) {
             self.api_keys.send_replace(catalog.api_keys().clone());

@@ -172,6 +172,12 @@ impl ClusterCatalog {
         !self.default_project.accounts.is_empty() || self.projects.has_any_account()
     }
 
+    /// Whether any project has a webhook.
+    #[must_use]
+    pub fn has_any_webhook(&self) -> bool {
+        !self.default_project.webhooks.is_empty() || self.projects.has_any_webhook()
+    }
+
     /// Whether any project has a rule that forwards to the dialled number.
     #[must_use]
     pub fn has_any_dial_out_rule(&self) -> bool {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use imbl::OrdMap;
+use imbl::{OrdMap, OrdSet};
 
 use tandem_model::{
     NumberDiff, PhoneNumber, Project, ProjectId, ProjectSpec, ProjectState, Timestamp, normalize,
@@ -19,6 +19,8 @@ use crate::{Event, ObjectId, ProjectCatalog, ProjectEvent};
 pub struct Projects {
     by_id: OrdMap<ProjectId, Shared>,
     by_domain: OrdMap<Box<str>, ProjectId>,
+    /// Several projects may have one name.
+    by_name: OrdSet<(Box<str>, ProjectId)>,
     /// Ids of objects are unique in the cluster, because quotas, bindings and the state of trunks are kept by id.
     by_object: OrdMap<Box<str>, ProjectId>,
     /// Reservations, and the public numbers of inbound trunks. Each number has one owner.
@@ -29,6 +31,8 @@ pub struct Projects {
     accounts: usize,
     /// The number of rules that forward to the dialled number, in all projects.
     dial_out_rules: usize,
+    /// The number of webhooks in all projects.
+    webhooks: usize,
     requires_reservations: bool,
 }
 
@@ -64,11 +68,13 @@ impl Projects {
         if let Some(id) = id.filter(|id| id.is_default() || self.by_id.contains_key(id)) {
             return Vec::from_iter(is_visible(id).then_some(id));
         }
+        let first = (Box::<str>::from(text), ProjectId::DEFAULT);
         let (closed, open): (Vec<_>, Vec<_>) = self
-            .iter()
-            .filter(|project| {
-                !text.is_empty() && &*project.spec.name == text && is_visible(project.id)
-            })
+            .by_name
+            .range(first..)
+            .take_while(|(name, _)| &**name == text)
+            .filter_map(|(_, id)| self.get(*id))
+            .filter(|project| is_visible(project.id))
             .partition(|project| project.spec.state == ProjectState::Closed);
         let found = if open.is_empty() { closed } else { open };
         found.iter().map(|project| project.id).collect()
@@ -132,6 +138,10 @@ impl Projects {
         self.dial_out_rules > 0
     }
 
+    pub(super) fn has_any_webhook(&self) -> bool {
+        self.webhooks > 0
+    }
+
     /// Whether no event has changed this project between these projects and `other`. It may also be `false` for equal
     /// projects, unless one was made from the other.
     #[must_use]
@@ -183,7 +193,9 @@ impl Projects {
         }
         self.accounts -= catalog.accounts.len();
         self.dial_out_rules -= catalog.dial_out_rules;
+        self.webhooks -= catalog.webhooks.len();
         Arc::make_mut(catalog).fold(event);
+        self.webhooks += catalog.webhooks.len();
         self.accounts += catalog.accounts.len();
         self.dial_out_rules += catalog.dial_out_rules;
         if let Some(id) = id.filter(ObjectId::is_unique_in_cluster) {
@@ -206,6 +218,8 @@ impl Projects {
             .map(|project| Project::clone(project))
             .collect();
         for mut project in closed {
+            self.by_name
+                .remove(&(project.spec.name.clone(), project.id));
             project.spec = ProjectSpec {
                 state: ProjectState::Closed,
                 residency: project.spec.residency,
@@ -235,6 +249,7 @@ impl Projects {
         let before = self.get(id).cloned();
         if let Some(before) = &before {
             self.by_domain.remove(&before.spec.domain);
+            self.by_name.remove(&(before.spec.name.clone(), id));
         }
         if project.spec.state == ProjectState::Closed {
             let objects = self
@@ -251,6 +266,9 @@ impl Projects {
         self.numbers.apply(id, &diff);
         if !project.spec.domain.is_empty() {
             self.by_domain.insert(project.spec.domain.clone(), id);
+        }
+        if !project.spec.name.is_empty() {
+            self.by_name.insert((project.spec.name.clone(), id));
         }
         let shared = self
             .by_id

@@ -8,10 +8,11 @@ use tandem_catalog::{
 };
 use tandem_model::{
     AccountOptions, AccountSpec, ApiKeyForm, ApiKeySpec, PrefixRoute, Project, ProjectId,
-    ProjectState, Role, RouteSetSpec, RouteTarget, TrunkId,
+    ProjectState, Role, RouteSetSpec, RouteTarget, Timestamp, TrunkId,
 };
 
 use crate::support::{Harness, facts, inbound, numbers, outbound, sealed};
+use crate::webhooks;
 
 fn create_project(harness: &mut Harness, number: &str, carriers: &[&TrunkId]) -> Project {
     let settings = ProjectUpdate {
@@ -205,6 +206,39 @@ fn name_finds_visible_and_open_projects() {
     assert_eq!(projects.named("ann", |id| id == old.id), [old.id]);
     harness.accepts(&close(&old));
     assert_eq!(harness.catalog.projects().named("ann", |_| true), [new.id]);
+}
+
+#[test]
+fn former_name_finds_no_project() {
+    let mut harness = Harness::default();
+    let ann = create_project(&mut harness, "+14155550100", &[]);
+    let renamed = ProjectUpdate {
+        name: Some("anna".into()),
+        ..ProjectUpdate::default()
+    };
+    harness.accepts(&update(&ann, renamed));
+    let named = |harness: &Harness, name| harness.catalog.projects().named(name, |_| true);
+    assert!(named(&harness, "ann").is_empty());
+    harness.accepts(&close(&ann));
+    assert_eq!(named(&harness, "anna"), [ann.id]);
+    harness.catalog.forget_ended(Timestamp {
+        unix_nanos: u64::MAX,
+    });
+    assert!(named(&harness, "anna").is_empty());
+    assert!(named(&harness, "").is_empty());
+}
+
+#[test]
+fn webhook_of_a_project_counts_until_it_is_closed() {
+    let mut harness = Harness::default();
+    let ann = create_project(&mut harness, "+14155550100", &[]);
+    assert!(!harness.catalog.has_any_webhook());
+    let spec = webhooks::spec("https://a.example/x", webhooks::STARTED);
+    let create = Command::CreateWebhook(spec, webhooks::key("one"));
+    submit(&mut harness, &ann, &create).expect("accepted");
+    assert!(harness.catalog.has_any_webhook());
+    harness.accepts(&close(&ann));
+    assert!(!harness.catalog.has_any_webhook());
 }
 
 #[test]

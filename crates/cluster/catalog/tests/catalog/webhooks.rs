@@ -5,7 +5,7 @@ use tandem_model::{Timestamp, WebhookEvent, WebhookId, WebhookKey, WebhookSpec, 
 
 use crate::support::{Harness, sealed};
 
-fn spec(url: &str, events: &[WebhookEvent]) -> Box<WebhookSpec> {
+pub(crate) fn spec(url: &str, events: &[WebhookEvent]) -> Box<WebhookSpec> {
     Box::new(WebhookSpec {
         url: WebhookUrl::try_new(url).expect("a URL"),
         sealed_url: None,
@@ -13,7 +13,7 @@ fn spec(url: &str, events: &[WebhookEvent]) -> Box<WebhookSpec> {
     })
 }
 
-fn key(public: &str) -> Option<Box<WebhookKey>> {
+pub(crate) fn key(public: &str) -> Option<Box<WebhookKey>> {
     Some(Box::new(WebhookKey {
         public: public.into(),
         private: sealed("private"),
@@ -31,7 +31,7 @@ fn id(catalog: &ClusterCatalog) -> WebhookId {
         .clone()
 }
 
-const STARTED: &[WebhookEvent] = &[WebhookEvent::CallStarted];
+pub(crate) const STARTED: &[WebhookEvent] = &[WebhookEvent::CallStarted];
 
 #[test]
 fn webhook_lifecycle() {
