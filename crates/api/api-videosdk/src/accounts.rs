@@ -76,7 +76,7 @@ impl Accounts {
         let page = request.query.page()?;
         let context = request.context.clone();
         let search = request.query.search().unwrap_or_default();
-        // Counting reads every account, which would hold up the other requests of this thread.
+        // A search reads every account, which would hold up the other requests of this thread.
         let listed = on_blocking_thread(self, move |this| {
             let catalog = this.plane.catalog();
             let writer = this.secrets.writer_for(&context);
@@ -85,7 +85,10 @@ impl Accounts {
                 .accounts()
                 .after_user("")
                 .filter(|account| selection.contains(account));
-            let page = page.select(found, |account| Account::new(writer.account(account)));
+            let total = search.is_empty().then(|| catalog.accounts().len());
+            let page = page.select_of(total, found, |account| {
+                Account::new(writer.account(account))
+            });
             Answer::at(catalog.revision(), page)
         });
         listed.await

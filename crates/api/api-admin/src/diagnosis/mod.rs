@@ -111,11 +111,10 @@ impl DiagnosisService {
     ) -> Result<Vec<(ProjectId, Finding)>, ApiError> {
         let cluster = self.plane.cluster_catalog();
         // Their check reads all trunks of the operator, and most projects have only lent ones.
-        let has_own_trunks = cluster
-            .of_each_project()
-            .skip(1)
-            .any(|own| own.outbound_trunks().next().is_some());
-        let restricted = if projects == ProjectScope::All && has_own_trunks {
+        let has_own_trunks = |own: &ProjectCatalog| own.outbound_trunks().next().is_some();
+        let checks_trunks =
+            projects == ProjectScope::All && cluster.of_each_project().skip(1).any(has_own_trunks);
+        let restricted = if checks_trunks {
             self.restricted_trunks(&cluster).await
         } else {
             BTreeMap::new()
@@ -167,9 +166,10 @@ impl DiagnosisService {
             let keys = findings("keys", self.overpowered_keys(cluster));
             all.extend(keys.map(|finding| (ProjectId::DEFAULT, finding)));
         }
-        let mut catalogs = cluster
-            .of_each_project()
-            .filter(|catalog| projects.contains(catalog.project_id()));
+        let mut catalogs: Box<dyn Iterator<Item = &ProjectCatalog>> = match projects {
+            ProjectScope::One(id) => Box::new(cluster.of_project(id).into_iter()),
+            ProjectScope::All => Box::new(cluster.of_each_project()),
+        };
         while all.len() < MAX_TOTAL_FINDINGS
             && let Some(catalog) = catalogs.next()
         {
