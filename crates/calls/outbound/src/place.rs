@@ -158,11 +158,14 @@ impl Outbound {
     /// Whether the plan of a call lets it leave from this gateway, over its present trunk.
     #[must_use]
     pub fn leaves_from_here(&self, request: &OutboundRequest) -> bool {
-        let planner = self
-            .chooser
-            .planner_at_gateway(request, &Refusals::default());
-        let placed = planner.place(request).outcome;
-        placed.is_ok_and(|gateway| gateway.node == self.nodes.plane().node_id())
+        let refusals = Refusals::default();
+        let as_loaded = self.chooser.planner(request, &refusals).place(request);
+        // If no gateway has room, this one judges its own load, and records the refusal.
+        let outcome = as_loaded.outcome.or_else(|_| {
+            let as_idle = self.chooser.planner_at_gateway(request, &refusals);
+            as_idle.place(request).outcome
+        });
+        outcome.is_ok_and(|gateway| gateway.node == self.nodes.plane().node_id())
     }
 
     /// Places a call from a gateway that the country routes allow. Resolves when the call is placed; when it is

@@ -91,6 +91,25 @@ async fn burst_into_one_room_leaves_a_reserve_at_its_gateway() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn full_gateway_leaves_its_second_legs_to_another() {
+    let nodes = cluster(&["eu", "eu"]).await;
+    let second_leg = OutboundRequest {
+        room_gateway: Some(nodes[0].id),
+        ..call("SCL_1", "US")
+    };
+    assert!(nodes[0].outbound.leaves_from_here(&second_leg));
+    nodes[0]
+        .nodes
+        .introduce(tandem_membership::nodes::NodeInfo {
+            most_calls: 0,
+            ..nodes[0].nodes.heartbeat().facts
+        });
+    hear(&nodes).await;
+    assert!(!nodes[0].outbound.leaves_from_here(&second_leg));
+    stop(nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn other_gateway_can_place_only_calls_that_may_leave_from_it() {
     let nodes = cluster(&["eu", "us"]).await;
     route(&nodes, "DE", &["eu"], RoutePolicy::NeverLeave).await;
