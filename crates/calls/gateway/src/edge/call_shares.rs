@@ -87,6 +87,8 @@ pub(crate) struct Load {
     pub(crate) of_thread: usize,
     pub(crate) of_node: usize,
     pub(crate) capacity: usize,
+    /// `false` while messages of known sources wait in this node, which may be the ACKs of their calls.
+    pub(crate) has_read_acks: bool,
 }
 
 impl Load {
@@ -109,6 +111,8 @@ pub(crate) enum Admission {
     /// Admit the call, and end this unconfirmed one.
     Replace(Slot),
     Refuse,
+    /// Refuse the call, and blame this node.
+    Shed,
     /// Send no response. A real caller retransmits, and is then preferred.
     Ignore,
 }
@@ -181,8 +185,9 @@ impl CallShares {
         }
         if call.trust_level == TrustLevel::Stranger {
             let is_overdue = |(since, slot): &(Instant, Slot)| {
+                // While its ACK may be waiting in this node, an answered call is kept for as long as a ringing one.
                 now - *since
-                    >= if is_answered(*slot) {
+                    >= if load.has_read_acks && is_answered(*slot) {
                         MIN_WAIT
                     } else {
                         MIN_RING
@@ -192,8 +197,10 @@ impl CallShares {
         }
         if load.scale(counts.unconfirmed) < load.share(2) {
             Admission::Admit
-        } else {
+        } else if load.has_read_acks {
             Admission::Refuse
+        } else {
+            Admission::Shed
         }
     }
 
@@ -362,11 +369,10 @@ mod tests {
             }
         }
 
-        fn call(&mut self, host: u32, trust_level: TrustLevel) -> Option<Slot> {
-            let source = IpAddr::from(Ipv4Addr::from_bits(host)).into();
+        fn decide(&mut self, host: u32, trust_level: TrustLevel, has_read_acks: bool) -> Admission {
             let call = ShareRequest {
                 project: self.project,
-                source,
+                source: IpAddr::from(Ipv4Addr::from_bits(host)).into(),
                 trust_level,
                 sip_call_id: b"1",
                 has_connection: false,
@@ -375,11 +381,17 @@ mod tests {
                 of_thread: self.calls.len(),
                 of_node: self.calls.len(),
                 capacity: 300,
+                has_read_acks,
             };
-            match self.shares.decide(call, load, |_| true, self.now) {
+            self.shares.decide(call, load, |_| true, self.now)
+        }
+
+        fn call(&mut self, host: u32, trust_level: TrustLevel) -> Option<Slot> {
+            let source = IpAddr::from(Ipv4Addr::from_bits(host)).into();
+            match self.decide(host, trust_level, true) {
                 Admission::Admit => {}
                 Admission::Replace(slot) => self.end(slot),
-                Admission::Refuse | Admission::Ignore => return None,
+                Admission::Refuse | Admission::Shed | Admission::Ignore => return None,
             }
             let slot = self.calls.insert(());
             self.shares
@@ -403,6 +415,14 @@ mod tests {
             );
             assert!(node.call(2, Stranger).is_some());
         }
+    }
+
+    #[test]
+    fn carrier_is_not_blamed_for_unread_acks() {
+        let mut node = Node::new();
+        while node.call(1, Admitted).is_some() {}
+        assert_eq!(node.decide(1, Admitted, true), Admission::Refuse);
+        assert_eq!(node.decide(1, Admitted, false), Admission::Shed);
     }
 
     #[test]

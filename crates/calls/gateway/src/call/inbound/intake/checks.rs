@@ -218,26 +218,24 @@ fn check_share(intake: &Intake<'_>, matched: Matched<'_>, cx: &mut CallContext<'
         of_thread: cx.calls.len(),
         of_node: cx.shared.calls(),
         capacity: cx.config.max_calls,
+        has_read_acks: cx.endpoint.input_lag().of_peers.is_zero(),
     };
-    // While its ACK may be waiting in this node, an answered call is kept for as long as a ringing one.
-    let has_read_acks = cx.endpoint.input_lag().of_peers.is_zero();
     let is_answered = |slot| {
-        has_read_acks
-            && cx
-                .calls
-                .get(slot)
-                .is_some_and(|call| call.final_status == 200)
+        cx.calls
+            .get(slot)
+            .is_some_and(|call| call.final_status == 200)
     };
-    let status = match cx.edge.shares().decide(call, load, is_answered, cx.now) {
+    let (status, reason) = match cx.edge.shares().decide(call, load, is_answered, cx.now) {
         Admission::Admit => return Ok(()),
         Admission::Replace(slot) => {
             end_unconfirmed(slot, cx);
             return Ok(());
         }
-        Admission::Refuse => 503,
-        Admission::Ignore => Refused::NO_RESPONSE,
+        Admission::Refuse => (503, ReasonCode::SourceLimit),
+        Admission::Shed => (503, ReasonCode::Overloaded),
+        Admission::Ignore => (Refused::NO_RESPONSE, ReasonCode::SourceLimit),
     };
-    Err(Refused::new(status, ReasonCode::SourceLimit).with("Retry-After", "1"))
+    Err(Refused::new(status, reason).with("Retry-After", "1"))
 }
 
 /// Ends an unconfirmed call to make room for a new one.
