@@ -10,11 +10,14 @@ use tandem_sip_proto::Message;
 use tandem_test_kit::{Phone, RtpPeer, SipSocket, response, until};
 use tempfile::TempDir;
 
+use crate::cluster::{Cluster, create_rule_everywhere};
 use crate::failover::expect_copies;
+use crate::registrar::await_gateways;
 use crate::registrar::client::Client;
 use crate::route_attempts::set_in_order;
 use crate::routing::server::Server;
 use crate::support::{Node, post_without_reading, read_response, twirp_write};
+use crate::trunk_monitoring::{scripted_carrier, senders};
 
 const CONTEXT: &str = "User-to-User: 00a1b2;encoding=hex\r\nX-Case: 7\r\nSubject: private\r\n\
                        P-Asserted-Identity: <sip:+14155550999@pbx>\r\n";
@@ -688,4 +691,38 @@ fn pbx_gets_the_announcement_and_the_cause_of_the_second_carrier() {
     second.respond(&invite, "404 Not Found", "Reason: Q.850;cause=22\r\n");
     let reasons = field(&pbx.expect_response(200), "Reason");
     assert!(reasons.ends_with("| Q.850;cause=22"), "{reasons}");
+}
+
+#[test]
+fn target_of_a_phones_refer_leaves_from_the_gateway_of_the_room() {
+    let cluster = Cluster::start();
+    let carrier = scripted_carrier(false);
+    let trunk = json!({"address": carrier.address, "numbers": ["+14155550100"]});
+    let path = "/twirp/livekit.SIP/CreateSIPOutboundTrunk";
+    let trunk = twirp_write(cluster.http(0), path, &json!({"trunk": trunk}));
+    let mut phone = Client::new(cluster.sip(2), "ann");
+    let account = json!({"user": "ann", "password": phone.password, "outbound_trunk_id": trunk["sip_trunk_id"]});
+    let path = "/twirp/tandem.admin.v1.Admin/CreateSIPAccount";
+    twirp_write(cluster.http(0), path, &json!({"account": account}));
+    let rule = json!({
+        "rule": {"dispatchRuleDirect": {"roomName": "meeting"}},
+        "attributes": {"tandem.ring.accounts": "ann"},
+    });
+    create_rule_everywhere(&cluster, &json!({"dispatch_rule": rule}));
+    cluster.open_room(1, &json!({"name": "meeting"}));
+    assert_eq!(phone.register(), 200);
+    await_gateways(cluster.http(1), &[3]);
+
+    let mut phone = Peer::new(phone.into_socket(), cluster.sip(2), CALLEE_HERTZ);
+    let mut caller = Peer::new(SipSocket::localhost(), cluster.sip(1), CALLER_HERTZ);
+    caller.invite("");
+    let invite = phone.expect("INVITE");
+    assert!(field(&invite, "Via").contains(&cluster.sip(2).to_string()));
+    phone.answer(&invite);
+    caller.acknowledge_answer();
+    phone.send("REFER", 2, "Refer-To: <sip:+14155550122@pbx>\r\n");
+    let sender = until("the target is called", || {
+        senders(&carrier, "INVITE").first().copied()
+    });
+    assert_eq!(sender, cluster.ip(1));
 }

@@ -57,6 +57,12 @@ pub(super) fn request(
     }
 }
 
+/// Lets a call that takes the place of a peer leave from the node of its room, because the peer's gateway may keep nobody there.
+pub(super) fn prefer_room(request: &mut OutboundRequest, node: LocalNode<'_>) {
+    let host = node.cluster.known_host(&request.participant.room);
+    request.room_gateway = host.or(request.room_gateway);
+}
+
 /// Whether the peer of a call can be given the early media of its callee.
 pub(super) fn hears_early_media(call: CallProfile<'_>) -> bool {
     if call.options().and_then(|options| options.early_media) == Some(false) {

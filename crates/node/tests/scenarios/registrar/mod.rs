@@ -63,7 +63,7 @@ fn gateways(http: SocketAddr) -> Option<Vec<u64>> {
         .collect()
 }
 
-fn await_gateways(http: SocketAddr, expected: &[u64]) {
+pub(crate) fn await_gateways(http: SocketAddr, expected: &[u64]) {
     until(&format!("ann is registered at {expected:?}"), || {
         gateways(http).filter(|found| found == expected)
     });

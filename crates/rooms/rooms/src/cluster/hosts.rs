@@ -59,7 +59,8 @@ impl Drop for Visit {
 
 impl Cluster {
     /// The node of a room that is here, or that a caller of this node is in. `None` without a cluster.
-    fn known_host(&self, room: &RoomName) -> Option<u64> {
+    #[must_use]
+    pub fn known_host(&self, room: &RoomName) -> Option<u64> {
         let local = self.local.as_ref()?;
         if self.rooms.has(room) {
             return Some(local.id);

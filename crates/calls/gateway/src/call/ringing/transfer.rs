@@ -126,6 +126,7 @@ pub(in crate::call) fn call_back(
 
 fn in_place_of_referrer(mut request: OutboundRequest, callees: &Callees<'_>) -> OutboundRequest {
     callees.show_other_party(&mut request.dial);
+    second_leg::prefer_room(&mut request, callees.node);
     request.role = Some(BranchRole::Lead);
     request.participant.dialtone = Some(Dialtone::Etsi);
     request
