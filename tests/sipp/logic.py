@@ -2,13 +2,15 @@
 import contextlib
 import io
 import math
+import tempfile
+from pathlib import Path
 from types import SimpleNamespace
 
 from sipp_kit import KitError
 from sipp_kit.command import read_options
 from sipp_kit.gate import Gate
 from sipp_kit.meter import Reading, audio_share, cores_between
-from sipp_kit.report import Result
+from sipp_kit.report import Result, clear
 from sipp_kit.sizing import Costs, Curve, Demand, Point, Sample, Sizing
 
 IDLE, WAKE_UPS, TALK, SET_UP = 0.01, 0.02, 0.001, 0.002
@@ -95,12 +97,22 @@ def bad_options():
         ("--min-mos 5", "between 1 and 4.5"), ("--min-mos nan", "between 1 and 4.5"), ("--max-p99 0", "above 0"),
         ("register --min-mos 4", "has no calls"), ("--agent --number +49300", "your own rule"), ("outbound --agent", "scenario outbound"),
         ("hold --size-for 5", "talk throughout"), ("--cores 4", "add --size-for"), ("--size-for 5 --regions 1", "2 or more"),
-        ("--size-for 5 --metrics node-1", "no URL"),
+        ("--size-for 5 --metrics node-1", "no URL"), ("--max-p99 150ms", "without a unit"), ("--min-mos 4,0", "like 150 or 2.5"),
     ]:
         with contextlib.redirect_stderr(io.StringIO()) as errors, contextlib.suppress(SystemExit):
             read_options(f"{arguments} --url http://127.0.0.1:7880 --api-key k --api-secret s --sip 127.0.0.1:5060".split())
         assert text in errors.getvalue().rpartition("error:")[2], (arguments, errors.getvalue())
 
 
+def former_report_is_deleted():
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        for file in "index.html", "results.json", "notes.txt":
+            (folder / file).write_text("passed")
+        clear(folder)
+        assert [path.name for path in folder.iterdir()] == ["notes.txt"]
+        assert "name a folder" in error_of(lambda: clear(folder / "notes.txt"))
+
+
 LOGIC = [thresholds, gate_needs_every_step, costs_are_separated, each_filled_thread_has_wake_ups, noise_makes_no_call_free_or_dearer,
-         machines_after_the_loss_of_a_region, unusable_measurements, missing_audio_is_reported, bad_options]
+         machines_after_the_loss_of_a_region, unusable_measurements, missing_audio_is_reported, bad_options, former_report_is_deleted]

@@ -25,8 +25,15 @@ AGENT_MODULES = ["livekit", "livekit.rtc", "livekit.api", "numpy"]
 AGENT_PACKAGES = "livekit livekit-api numpy"
 
 
+def decimal(text: str) -> float:
+    try:
+        return float(text)
+    except ValueError as error:
+        raise argparse.ArgumentTypeError(f"'{text}' is no number: write it like 150 or 2.5, without a unit") from error
+
+
 def positive(text):
-    value = float(text)
+    value = decimal(text)
     if not 0 < value < math.inf:
         raise argparse.ArgumentTypeError(f"{text} is out of range: use a number above 0")
     return value
@@ -43,7 +50,7 @@ def counts(text):
 
 
 def score(text):
-    if not 1 <= float(text) <= 4.5:
+    if not 1 <= decimal(text) <= 4.5:
         raise argparse.ArgumentTypeError(f"{text} is out of range: a MOS is between 1 and 4.5")
     return float(text)
 
@@ -206,6 +213,7 @@ def main():
     api = Api(options.url, options.api_key, options.api_secret)
     meter = None
     try:
+        report.clear(options.report)
         api.now()
         if options.size_for:
             meter = Meter(options.metrics or api.metrics_urls(), os.environ.get("TANDEM_METRICS_TOKEN"))

@@ -4,9 +4,13 @@ import json
 import math
 from dataclasses import dataclass, field
 from html import escape
+from pathlib import Path
 
+from . import KitError
 from .sizing import Sizing
 
+PAGE_FILE = "index.html"
+RESULTS_FILE = "results.json"
 BLUE = "#2a6f97"
 RED = "#c1440e"
 AMBER = "#e0a030"
@@ -146,6 +150,16 @@ def table(columns, steps):
     return f"<table>{row('th', ['Calls/s', *columns])}{''.join(rows)}</table>"
 
 
+def clear(folder: Path) -> None:
+    """Creates the folder, and deletes a former report, which would pass for that of a run that has failed to start."""
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        for name in PAGE_FILE, RESULTS_FILE:
+            (folder / name).unlink(missing_ok=True)
+    except OSError as error:
+        raise KitError(f"--report {folder} cannot be used ({error.strerror}): name a folder that you may write to") from error
+
+
 def write(results, options):
     """Writes index.html and results.json. Returns the path of the page."""
     action = "holds its concurrent calls" if options.concurrent else "starts calls"
@@ -159,8 +173,7 @@ def write(results, options):
             lines += [f"<p>{escape(line)}</p>" for line in result.steps[-1].explanation()]
         if result.sizing:
             lines += ["<h3>Machines</h3>", *(f"<p>{escape(line[0].upper() + line[1:])}.</p>" for line in result.sizing.lines())]
-    options.report.mkdir(parents=True, exist_ok=True)
-    (options.report / "results.json").write_text(json.dumps([dataclasses.asdict(result) for result in results], indent=2))
-    page = options.report / "index.html"
+    (options.report / RESULTS_FILE).write_text(json.dumps([dataclasses.asdict(result) for result in results], indent=2))
+    page = options.report / PAGE_FILE
     page.write_text("\n".join(lines), "utf-8")
     return page
