@@ -93,12 +93,15 @@ STEPS = [
     Step("tandem stats"),
     Step("tandem usage"),
     Step("tandem status"),
+    Step("tandem acknowledge"),
+    Step("tandem guard list"),
     Step("tandem key create --role viewer --json", r'"id": *"(?P<key>\w+)'),
     Step("tandem key update $key --allowed-trunks leaving"),
     Step("tandem key list"),
     Step("tandem key revoke $key"),
     Step("tandem project create customer$round --json", r'"id": *"(?P<project>[\w-]+)'),
     Step("tandem project get $project"),
+    Step("tandem project get customer$round"),
     Step("tandem project update $project --numbers +14155550177"),
     Step("tandem project list"),
     Step("tandem project usage $project"),
@@ -150,6 +153,7 @@ STEPS = [
     Step("VideoSDK sip/inbound-gateways?perPage=2"),
     Step("VideoSDK sip/outbound-gateways/$outbound"),
     Step("VideoSDK sip/phone-numbers?perPage=10"),
+    Step("VideoSDK sip/accounts?perPage=2"),
     Step("VideoSDK sip/call/$ended"),
     Step("VideoSDK sip/call?perPage=10"),
     Step("tandem call hangup $live"),
@@ -180,7 +184,7 @@ UNMEASURED = [
     "cluster", "vault", "history compact", "project require-reservations", "import", "what-if", "call feed",
     # They need a further party, audio or a waiting event.
     "doctor", "call create", "call transfer", "call hold", "call unhold", "call sensitive-input", "call move", "participant",
-    "stream", "recording", "webhook show", "webhook resend",
+    "stream", "recording", "webhook show", "webhook resend", "guard wait",
 ]
 
 
