@@ -76,7 +76,7 @@ kinds! {
         "Changes that wait for the log", "The project. The default project has no limit", "For each project, one change of objects and one of keys", "The change waits";
         "Calls", "The project. The default project may take all", "`limits.calls`, and what `limits.thread_load` allows", "503 with `overloaded`";
         "RTP ports of other calls, also in quarantine", "The project. The default project may take all", "`rtp.ports`", "503 with `no-port`";
-        "Inbound calls without an ACK yet", "The source; a carrier has a share in each project", "Twice the free calls", "503 with `source-limit`";
+        "Inbound calls without an ACK yet", "The source; a carrier has a share in each project", "Twice the free calls", "503 with `source-limit`, or `overloaded` if the node has unread messages";
         "Calls that wait for a trunk's `calls_per_second`", "The project. Projects take turns", "10,000 for each trunk", "`calls-per-second`";
         "Trunks with OPTIONS or a registration", "The project", "4,096", "The last trunks of the largest project are not monitored";
         "OPTIONS and REGISTER of a customer's trunks", "The project", "200 a second for each project", "The request waits";

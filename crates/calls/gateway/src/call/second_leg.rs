@@ -57,7 +57,7 @@ pub(super) fn request(
     }
 }
 
-/// Lets a call that takes the place of a peer leave from the node of its room, because the peer's gateway may keep nobody there.
+/// Prefers the node of the room for the target of a transfer. The referrer leaves, so its gateway would only relay the audio.
 pub(super) fn prefer_room(request: &mut OutboundRequest, node: LocalNode<'_>) {
     let host = node.cluster.known_host(&request.participant.room);
     request.room_gateway = host.or(request.room_gateway);

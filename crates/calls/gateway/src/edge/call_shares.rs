@@ -81,7 +81,7 @@ pub(crate) struct ShareRequest<'a> {
     pub(crate) has_connection: bool,
 }
 
-/// Numbers of calls, inbound and outbound.
+/// How busy the node is. Its numbers count inbound and outbound calls.
 #[derive(Clone, Copy)]
 pub(crate) struct Load {
     pub(crate) of_thread: usize,
