@@ -273,10 +273,9 @@ impl Decider {
         }
         // Learners count too: every member applies the envelope, and stops if it cannot read it.
         let membership = self.membership();
-        let members = || membership.nodes().map(|(id, _)| id.node);
+        let members = membership.nodes().map(|(id, _)| id.node);
         let levels = &self.context.levels;
-        levels.check(members(), self.speculative.joining(), &whole.bytes)?;
-        levels.check_meaning(members(), &self.speculative, whole.partial())
+        levels.check(members, &self.speculative, whole.partial(), &whole.bytes)
     }
 
     fn membership(&self) -> Arc<StoredMembership> {

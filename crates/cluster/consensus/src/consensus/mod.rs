@@ -453,7 +453,7 @@ impl Consensus {
         let catalog = self.catalog();
         let bytes = codec::encode(envelope);
         let levels = &self.context.levels;
-        levels.check(std::iter::once(node), catalog.joining(), &bytes)
+        levels.check(std::iter::once(node), &catalog, envelope, &bytes)
     }
 
     /// The last cut that this node has carried out on its journal; the default if there was none.

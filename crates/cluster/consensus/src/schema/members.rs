@@ -82,33 +82,25 @@ impl MemberLevels {
         members.all(|node| self.of(node, joining) >= SchemaLevel::own())
     }
 
-    /// Fails if one of the members cannot read an encoded envelope.
+    /// Fails if one of the members cannot read an envelope, or would route calls differently after it. `bytes` is its encoding.
     pub(crate) fn check(
-        &self,
-        members: impl Iterator<Item = NodeId>,
-        joining: &Joining,
-        envelope: &[u8],
-    ) -> Result<(), NotApplied> {
-        match members.map(|node| (self.of(node, joining), node)).min() {
-            // Envelopes are parsed only during an upgrade, while some member knows less than this node.
-            Some((level, node)) if level < SchemaLevel::own() => LEDGER
-                .check("Envelope", envelope, level)
-                .map_err(|field| NotApplied::UpgradeNeeded { node, field }),
-            Some(_) | None => Ok(()),
-        }
-    }
-
-    /// Fails if one of the members would route calls differently after an envelope that it can read.
-    pub(crate) fn check_meaning(
         &self,
         members: impl Iterator<Item = NodeId>,
         before: &ClusterCatalog,
         envelope: &Envelope,
+        bytes: &[u8],
     ) -> Result<(), NotApplied> {
         let levels = members.map(|node| (self.of(node, before.joining()), node));
-        let Some((level, node)) = levels.min() else {
+        // Envelopes are parsed only during an upgrade, while some member knows less than this node.
+        let lowest = levels
+            .min()
+            .filter(|(level, _)| *level < SchemaLevel::own());
+        let Some((level, node)) = lowest else {
             return Ok(());
         };
+        LEDGER
+            .check("Envelope", bytes, level)
+            .map_err(|field| NotApplied::UpgradeNeeded { node, field })?;
         let check = |key, is_used: fn(&ClusterCatalog, &Envelope) -> bool| match LEDGER
             .check_meaning(key, level)
         {

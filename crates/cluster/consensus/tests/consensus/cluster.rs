@@ -8,7 +8,7 @@ use tandem_consensus::peers::{Hello, PeerError, Purpose, SCHEMA, Transport, wire
 use tandem_consensus::{
     Leader, MembershipError, NotAdmitted, NotApplied, Role, SchemaLevel, SubmitError, Unknown,
 };
-use tandem_model::{EventId, Revision};
+use tandem_model::{EventId, PhoneNumber, Revision};
 use tandem_peers::Channels;
 
 use crate::support::cluster::{Cluster, Net};
@@ -452,6 +452,26 @@ async fn deltas_wait_for_the_last_member() {
             .inbound_trunk(&large.id),
         Some(&large)
     );
+    cluster.stop_all().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn follower_knows_that_its_leader_would_misread_a_prefix() {
+    let cluster = Cluster::memory().with_voters(3).await;
+    let leader = cluster.leader().await;
+    let follower = cluster.node(leader % 3 + 1);
+    let mut with_prefix = trunk(1);
+    Arc::make_mut(&mut with_prefix).spec.allowed_numbers = vec![PhoneNumber::new("+4930*")];
+    let change = support::envelope(vec![Event::InboundTrunkCreated(with_prefix)]);
+
+    follower.set_schema_level(leader, SchemaLevel::OLDEST_PEER);
+    let refusal = follower.check_readable(leader, &change);
+    assert!(
+        matches!(refusal, Err(NotApplied::UpgradeNeeded { node, .. }) if node == leader),
+        "{refusal:?}"
+    );
+    follower.set_schema_level(leader, SchemaLevel::own());
+    assert!(follower.check_readable(leader, &change).is_ok());
     cluster.stop_all().await;
 }
 
