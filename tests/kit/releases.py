@@ -1,10 +1,12 @@
 """The releases in the repository's history, and the upgrade from one of them."""
 import re
-import subprocess
 import sys
 
 from kit import ROOT
 from kit.node import binary
+
+# Unlike a tag, every full clone has these.
+COMMITS = {"0.4.0": "00432b34"}
 
 
 def former_release():
@@ -17,12 +19,10 @@ def former_release():
     return re.search(r'OLDEST_PEER_RELEASE: &str = "(.+)"', schema)[1]
 
 
-def release_commit():
-    """Returns the latest commit that has written the former release's fixture. Unlike a tag, every full clone has it."""
-    fixture = f"tests/releases/{former_release()}/answers.json"
-    command = ["git", "log", "-1", "--format=%h", "--no-renames", "--diff-filter=AM", "--", fixture]
-    commit = subprocess.check_output(command, cwd=ROOT, text=True).strip()
-    return commit or sys.exit(f"No commit has added {fixture}: use a full clone, or set OLD to the binary of that release.")
+def release_commit() -> str:
+    """Returns the commit of the former release."""
+    release = former_release()
+    return COMMITS.get(release) or sys.exit(f"Add the commit of release {release} to COMMITS in {__file__}.")
 
 
 def upgrade(node):
