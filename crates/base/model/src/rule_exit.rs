@@ -55,7 +55,7 @@ impl RuleExit {
     /// The most exits that one call takes. This ends a caller's loop through menus, and that of an application.
     pub const MAX_PER_CALL: usize = 32;
 
-    /// Reads the form of [`fmt::Display`]. `None` for an exit of a later release.
+    /// Reads the form of `Display`. `None` for an exit of a later release.
     #[must_use]
     pub fn parse(code: &str) -> Option<Self> {
         Some(match code {

@@ -101,7 +101,7 @@ pub(super) struct PartRequest {
 
 /// Filters of Twilio's and VideoSDK's lists that `ListCallsRequest` lacks. Each is described at `CallQuery`.
 ///
-/// They travel in the token of a [`PartRequest`]. A node with release 0.4.0 ignores them, and sends too many calls.
+/// They travel in the token of a `PartRequest`. A node with release 0.4.0 ignores them, and sends too many calls.
 #[derive(Clone, Default, Debug, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ExtraFilters {
