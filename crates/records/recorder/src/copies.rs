@@ -2,6 +2,9 @@
 //!
 //! A copy is an ordinary entry of the index that names its origin. Its file is stored as it was, encrypted or not.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
@@ -153,16 +156,17 @@ impl Copies {
             replica: Some(sender),
         };
         let lock = self.0.copies.lock(id).await;
+        let archive = Arc::clone(&self.0);
         let store = move |index: &Index| {
             let _lock = lock;
             // The entry comes first, so that a crash leaves no audio without one.
             index.write(&recording)?;
             incoming.rename(&path)?;
+            // This future is dropped if the sender dies, and an erasure finds only published entries.
+            archive.publisher.note_change(id);
             tandem_disk::sync_dir(&dir)
         };
-        self.0.with_index(store).await?;
-        self.0.publisher.note_change(id);
-        Ok(())
+        self.0.with_index(store).await
     }
 
     async fn receive(
